@@ -47,8 +47,8 @@ fn room_in(memory: Option<Memory>) -> usize {
     room.and_then(|room| usize::try_from(room).ok()).unwrap_or(usize::MAX).max(LEAST)
 }
 
-/// Whether consolidations must wait. They leave the last quarter of [`room_for_events`] to requests, which the API would
-/// otherwise reject until the consolidations are final.
+/// Whether consolidations, sweeps and migrations must wait. They leave the last quarter of [`room_for_events`] to requests,
+/// which the API would otherwise reject until those transactions are final.
 pub(crate) fn is_short(requests: Usage) -> bool {
     requests.used >= requests.limit / 4 * 3
 }

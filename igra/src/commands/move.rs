@@ -271,8 +271,8 @@ impl Moving {
         .await
         .inspect_err(|_| {
             progress.warn(
-                "if the remaining UTXOs at the old address are too small to cover their fee, send 5 KAS to \
-                 that address",
+                "a wallet with many UTXOs may need more time, so run this command again. If the remaining \
+                 UTXOs at the old address are too small to cover their fee, send 5 KAS to that address",
             );
         })?;
         let views = new.look_at_all().await?;

@@ -3,6 +3,7 @@
 pub(crate) mod audit;
 pub(crate) mod chain;
 pub(crate) mod events;
+pub(crate) mod memory;
 pub(crate) mod peers;
 pub(crate) mod predecessor;
 pub(crate) mod proposing;

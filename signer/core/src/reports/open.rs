@@ -6,21 +6,6 @@ use crate::{coordinator::Coordinator, parts::events::session::Session, prelude::
 
 /// In seconds since the event became payable. A payment without an obstacle takes only a few seconds.
 const STUCK_AFTER: u64 = 600;
-// How much memory events need at most, in bytes: one with its evidence and its proposals, and the key of an accepted one.
-// The tests in `tests/unloading.rs` measure these sizes and the next ones.
-const LOADED: usize = 10 << 10;
-const ACCEPTED: usize = 64;
-// Until it is final: any transaction, each of its inputs, and the summary of one that the group made.
-const TRANSACTION: usize = 704;
-const INPUT: usize = 256;
-const OWN: usize = 640;
-// A deposit with one input, kept as the parent of an approved proposal. `OWN` covers a parent that the group made.
-const PARENT: usize = 512;
-// A proposal that names no event stays loaded until it is final: each of its inputs, and each member's signature of one.
-const LOADED_INPUT: usize = 768;
-const SIGNATURE: usize = 256;
-// One of at most 65 536 counters of unloaded events.
-const BUCKET: usize = 24;
 
 /// The reason why an event is still open.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -128,19 +113,7 @@ impl<R: Rules> Coordinator<R> {
 
     /// How much memory the open events and the transactions that are not final need at most, in bytes.
     pub fn memory_of_events(&self) -> usize {
-        let events = self.events.sessions.len() * LOADED
-            + self.chain.linked.len() * ACCEPTED
-            + self.events.unloaded.buckets.len() * BUCKET;
-        // The predecessor's payments have summaries too, and are only in `open_signed`.
-        let summaries = self.chain.view.own.len().max(self.chain.open_signed.len());
-        let transactions =
-            self.chain.accepted.len() * TRANSACTION + self.chain.spent.len() * INPUT + summaries * OWN;
-        let internal = self.proposals.internal.known.len() * LOADED
-            + self.proposals.internal_inputs * (LOADED_INPUT + self.setup.members() * SIGNATURE);
-        let kept = &self.promises.parents;
-        let further_inputs = kept.by_outpoint.len().saturating_sub(kept.by_id.len());
-        let parents = kept.deposits.len() * PARENT + further_inputs * INPUT;
-        events + transactions + internal + parents + self.policy.volumes.memory(self.events.unloaded.count)
+        self.facts().memory()
     }
 }
 

@@ -223,6 +223,7 @@ pub enum Input {
     },
     /// The group's coins that are bound to a covenant. It comes before the [`Input::Wallet`] with which they change.
     CovenantCoins(Vec<Outpoint>),
-    /// Whether memory is so short that this signer proposes a consolidation only if a payment needs it.
+    /// Whether memory is so short that this signer proposes a consolidation only if a payment needs it, and slows sweeps
+    /// and migrations down.
     MemoryShort(bool),
 }

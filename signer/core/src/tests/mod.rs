@@ -52,6 +52,7 @@ mod rate_limit;
 mod renaming;
 mod restoring;
 mod rulings;
+mod short_memory;
 mod small_coins;
 mod statements;
 mod sweeping;

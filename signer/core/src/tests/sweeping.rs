@@ -459,7 +459,7 @@ fn internal_transactions_do_not_shorten_the_views() {
     assert_eq!(signer.coordinator.turns.views.failures, 3);
 }
 
-fn with_rules(me: u8, internal: InternalRules) -> Signer {
+pub(super) fn with_rules(me: u8, internal: InternalRules) -> Signer {
     Signer::with_policy(me, Q2, Policy { internal, ..policy() })
 }
 
@@ -654,7 +654,7 @@ fn a_member_pays_again_once_its_migration_can_never_be_accepted() {
     }
 }
 
-fn confirm(signer: &mut Signer, successor: &Script) -> Option<Ignored> {
+pub(super) fn confirm(signer: &mut Signer, successor: &Script) -> Option<Ignored> {
     let (successor, reason) = (successor.clone(), "all owners compared it".to_owned());
     signer.take(Input::ConfirmSuccessor { successor, reason }).ignored()
 }

@@ -7,7 +7,7 @@ use crate::{
 
 /// The proposal that this signer would propose now.
 pub(crate) enum Wanted {
-    /// None is needed, or a signed transaction already does what is needed.
+    /// None is needed, a signed transaction already does what is needed, or there is no memory for another one.
     Nothing,
     /// One is needed, but it is proposed already, or proposals for events hold its coins and still make progress.
     Later,
@@ -22,6 +22,9 @@ impl<R: Rules> Facts<'_, R> {
 
     /// Drafts a sweep for the first tag for which that is possible.
     pub(crate) fn draft_sweep(&self, turn: u64) -> Wanted {
+        if self.readiness.served_tags().is_empty() || self.lacks_memory_to_move_coins() {
+            return Wanted::Nothing;
+        }
         let mut stands = Wanted::Nothing;
         for coins in self.coins_to_sweep(turn) {
             match self.draft_from(|taken| coins.is_subset(taken), &Purpose::Sweep(&coins)) {
@@ -39,7 +42,10 @@ impl<R: Rules> Facts<'_, R> {
             self.chain.view.spendable(&self.setup.group).all(|coin| taken.contains(&coin.outpoint))
         };
         if let Some(successor) = successor {
-            return self.draft_from(all_in, &Purpose::Migrate(successor));
+            return match self.lacks_memory_to_move_coins() {
+                true => Wanted::Nothing,
+                false => self.draft_from(all_in, &Purpose::Migrate(successor)),
+            };
         }
         if self.turns.is_memory_short
             || self.may_promise(ProposalKind::Consolidate).is_err()

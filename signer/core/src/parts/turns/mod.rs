@@ -60,7 +60,7 @@ pub(crate) struct Turns {
     /// When the last draft of a merge failed, and the obstacle with its remedy if it does not pass by itself.
     #[readonly]
     pub failed_merge: Option<(Millis, Option<String>)>,
-    /// Consolidations that no payment needs wait, because each takes memory until it is final.
+    /// Sweeps, migrations, and consolidations that no payment needs wait, because each takes memory until it is final.
     #[readonly]
     pub is_memory_short: bool,
     /// Waiting events for which this signer could approve or propose something now, by the time since which they wait.
