@@ -48,7 +48,8 @@ DEADLINE_SECONDS = 24 * 3600
 # The extra hour is for payments that members have approved just before their deadline.
 RESTORE_PAUSE_SECONDS = DEADLINE_SECONDS + 3600
 MOST_PENDING = 250_000
-KINDS = ("deposit", "fee", "paid", "transfer", "void")
+# The sign with which an item's amount changes the wallet's balance.
+KINDS = {"deposit": 1, "fee": -1, "paid": -1, "transfer": -1, "void": 0}
 # The final feed is an hour behind the chain. A ledger that is much further behind may be that of a backup.
 LONGEST_LAG_SECONDS = 2 * 3600
 # These refusals concern one withdrawal. Others, such as that of a wrong token, only delay withdrawals until you fix it.
@@ -72,7 +73,8 @@ CREATE TABLE IF NOT EXISTS wallet (
     through INTEGER DEFAULT 0, first_account INTEGER DEFAULT 0, paused_until INTEGER DEFAULT 0);
 -- Never delete a customer, because the next one would get the same deposit address.
 CREATE TABLE IF NOT EXISTS customers (account INTEGER PRIMARY KEY, name TEXT NOT NULL UNIQUE, opened INTEGER NOT NULL);
--- A row for each withdrawal, item of the final feed and deposit fee, and two for each assignment. Rows never change.
+-- A row for each withdrawal, item of the final feed and deposit fee, and two for each assignment. Rows never change,
+-- except that `amount` replaces the row of 0 sompi that stands in for an item without an amount.
 CREATE TABLE IF NOT EXISTS ledger (
     key TEXT PRIMARY KEY, book TEXT NOT NULL, sompi INTEGER NOT NULL, account INTEGER, event TEXT, item TEXT);
 CREATE INDEX IF NOT EXISTS ledger_by_account ON ledger (account);
@@ -121,6 +123,8 @@ NEXT_ACCOUNT = "SELECT max(first_account, (SELECT coalesce(max(account) + 1, 0) 
 UNKNOWN_PAYMENT = """
 SELECT key FROM to_review, wallet WHERE key LIKE 'paid:%' AND coalesce(json_extract(item, '$.source'), source) = source
 """
+
+WITHOUT_AMOUNT = "SELECT key FROM to_review WHERE sompi = 0 AND json_extract(item, '$.amountSompi') IS NULL"
 
 log = logging.getLogger("exchange")
 
@@ -221,21 +225,26 @@ class Exchange:
         if causes:
             raise ValueError(
                 f"withdrawals are paused, because {causes} (the feed was booked up to {time.ctime(through)}): book "
-                f"each missing item with `missed`, also items that cancel out, then run `resume`. See {REPAIR_GUIDE}"
+                "each missing amount with `amount`, and each missing item with `missed`, also items that cancel out. "
+                f"Then run `resume`. See {REPAIR_GUIDE}"
             )
 
-    def missed(self, key: str, sompi: int, id: str | None = None) -> Entry:
+    def missed(self, key: str, sompi: int, id: str | None = None, event: str | None = None) -> Entry:
         """Books an item that a person has found on the chain, unless it is a repetition. `id` is its withdrawal's."""
         kind, _, transaction = key.partition(":")
         if kind not in KINDS or not transaction:
             raise ValueError(f"the key must start with one of {', '.join(KINDS)}, then a colon and the transaction")
-        if kind == "void" and (sompi or not id):
-            raise ValueError("the amount of a void must be 0, followed by the id of its withdrawal")
-        event = self.client.event_key(id) if id and kind in ("paid", "void") else None
-        fields = {"key": key, "kind": kind, "transaction": transaction, "event": event, "id": id}
-        unknown = dict.fromkeys(["source", "recipient", "memo", "origin", "via", "account", "deposit_outpoint"])
-        terms: dict[str, Any] = {**fields, **unknown}
-        item = Item(**terms, amount_sompi=sompi, time=0, daa_score=0, json={**fields, "amountSompi": str(sompi)})
+        if kind == "void" and sompi:
+            raise ValueError("the amount of a void must be 0")
+        # One transaction ends many requests, so the feed's key for each of them has its event key.
+        if kind in ("paid", "void"):
+            event = self.client.event_key(id) if id else event
+            if not event or not re.fullmatch("[0-9a-f]{64}", event) or event == transaction:
+                raise ValueError("pass the withdrawal's id, or --event with its event key in 64 lower-case hex digits")
+            key = f"{kind}:{event}"
+        elif id or event:
+            raise ValueError(f"a {kind} has no id and no event key")
+        item = with_amount({"key": key, "kind": kind, "transaction": transaction, "event": event}, sompi)
         with self._transaction():
             if saved := self._row("SELECT * FROM ledger WHERE key = ? OR event = ?", key, event):
                 if json.loads(saved["item"]) != item.json:
@@ -245,11 +254,32 @@ class Exchange:
             self._pause_if_unbalanced()
         return entry
 
+    def amount(self, key: str, sompi: int) -> Entry:
+        """Books an item that the feed has reported without an amount, unless it is a repetition."""
+        with self._transaction():
+            saved = self._row("SELECT * FROM ledger WHERE key = ? AND item IS NOT NULL", key)
+            if saved and json.loads(saved["item"]).get("amountSompi") == str(sompi):
+                return Entry(saved["book"], saved["sompi"], saved["account"])
+            if not self._row(f"{WITHOUT_AMOUNT} AND key = ?", key):
+                raise ValueError(f"there is no item {key!r} without an amount")
+            self.db.execute("DELETE FROM ledger WHERE key = ?", (key,))
+            entry = self._book(with_amount(json.loads(saved["item"]), sompi))
+            self._pause_if_unbalanced()
+        return entry
+
     def resume(self) -> None:
         """Only a person may call this: the books also add up if a missing deposit offsets a missing withdrawal."""
         with self._transaction():
+            self._require_amount()
+            if transfer := self._row("SELECT key FROM to_review WHERE key LIKE 'transfer:%'"):
+                raise ValueError(f"assign {transfer['key']} first, because a customer may have received it")
             require_balanced(self.check()["difference"])
             self.db.execute("DELETE FROM pauses")
+
+    def _require_amount(self, key: str | None = None) -> None:
+        """Checks one item, or all."""
+        if row := self._row(f"{WITHOUT_AMOUNT} AND key = coalesce(?, key)", key):
+            raise ValueError(f"{row['key']} has no amount: book it with `amount` first. See {REPAIR_GUIDE}")
 
     def restored(self, next_account: int) -> None:
         """Skips the accounts that the backup may lack, and waits until lost withdrawals have ended in the feed."""
@@ -266,6 +296,7 @@ class Exchange:
             row = self._row("SELECT sompi FROM ledger WHERE key = ? AND book = 'review' AND item IS NOT NULL", key)
             if not row:
                 raise ValueError(f"there is no item {key!r} in review")
+            self._require_amount(key)
             account = None if name is None else self.balance(name)["account"]
             if earlier := self._row("SELECT account FROM ledger WHERE key = ?", f"assigned:{key}"):
                 if earlier["account"] != account:
@@ -319,30 +350,40 @@ class Exchange:
             log.warning("skipped a gap, so withdrawals are paused until you run `resume`: see %s", REPAIR_GUIDE)
 
     def book(self, page: FeedPage, skipped_to: int | None = None) -> None:
+        # Members report the sum of a transaction's unknown amounts as a transfer, always on the same page. `amount`
+        # books them one by one, so that transfer would count them twice.
+        incomplete = {it.transaction for it in page.items if it.amount_sompi is None and it.kind != "transfer"}
+        items = [it for it in page.items if it.kind != "transfer" or it.transaction not in incomplete]
         with self._transaction():
             if skipped_to is not None:
                 self._pause(f"`run --since {skipped_to}` has skipped a gap")
                 self.db.execute("UPDATE wallet SET balance = NULL")
             (balance,) = self._row("SELECT balance FROM wallet")
-            entries = [(item.key, self._book(item)) for item in page.items if not self._is_booked(item)]
+            entries = [(item, self._book(item)) for item in items if not self._is_booked(item)]
             # Members that are behind the cursor return neither items nor a balance.
             if page.items or page.balance_sompi not in (None, balance):
                 self.db.execute("UPDATE wallet SET balance = ?", (page.balance_sompi,))
-                self._pause_if_unbalanced()
+                # Summing the ledger is slow, and finds nothing new if the booked items explain the new balance.
+                change = sum(KINDS.get(item.kind, 0) * (item.amount_sompi or 0) for item, _ in entries)
+                if page.balance_sompi is not None and page.balance_sompi - change != balance:
+                    self._pause_if_unbalanced()
             through = 0 if page.more else page.through
             self.db.execute("UPDATE wallet SET cursor = ?, through = max(through, ?)", (page.cursor, through))
-        for key, (book, sompi, account) in entries:
-            log.info("booked %s: %+d for %s", key, sompi, book if account is None else f"account {account}")
+        for item, (book, sompi, account) in entries:
+            log.info("booked %s: %+d for %s", item.key, sompi, book if account is None else f"account {account}")
 
     def _book(self, item: Item) -> Entry:
         withdrawal = self._row("SELECT * FROM withdrawals WHERE event = ? AND state = 'open'", item.event)
-        if withdrawal and item.kind in ("paid", "void"):
+        if item.amount_sompi is None:
+            self._pause("an item had no amount")
+            entry = Entry("review", 0)
+        elif withdrawal and item.kind in ("paid", "void"):
             state, entry = outcome(withdrawal, item)
             self.db.execute("UPDATE withdrawals SET state = ? WHERE id = ?", (state, withdrawal["id"]))
         else:
             entry = self._entry(item)
             if entry.book == "customers":
-                self._add(f"charge:{item.key}", Entry("house", (item.amount_sompi or 0) - entry.sompi))
+                self._add(f"charge:{item.key}", Entry("house", item.amount_sompi - entry.sompi))
         self.db.execute(
             "INSERT INTO ledger VALUES (?, ?, ?, ?, ?, ?)", (item.key, *entry, item.event, json.dumps(item.json))
         )
@@ -414,6 +455,14 @@ class Exchange:
             yield
 
 
+def with_amount(fields: dict[str, Any], sompi: int) -> Item:
+    """An item from its JSON and an amount that a person has found. It has the fields that decide how it is booked."""
+    names = ("key", "kind", "transaction", "event", "source", "id", "recipient", "memo", "origin", "via", "account")
+    terms: dict[str, Any] = {name: fields.get(name) for name in names}
+    terms.update(time=fields.get("time", 0), daa_score=0, deposit_outpoint=None)
+    return Item(**terms, amount_sompi=sompi, json={**fields, "amountSompi": str(sompi)})
+
+
 def outcome(withdrawal: sqlite3.Row, item: Item) -> tuple[str, Entry]:
     """The last state of a withdrawal, and the entry for the `paid` or `void` item that has its id."""
     account, sompi = withdrawal["account"], withdrawal["sompi"]
@@ -421,7 +470,7 @@ def outcome(withdrawal: sqlite3.Row, item: Item) -> tuple[str, Entry]:
         return "refunded", Entry("customers", sompi, account)
     if item.amount_sompi == sompi and item.recipient in (withdrawal["recipient"], None):
         return "paid", Entry("customers", 0, account)
-    # Either a different request had the same id, or the members do not know what was paid.
+    # A different request had the same id.
     return "conflict", Entry("review", sompi - (item.amount_sompi or 0))
 
 
@@ -508,7 +557,12 @@ def main() -> None:
     missed = add("missed", help="book an item that the feed lacks")
     missed.add_argument("key", help="KIND:TRANSACTION")
     missed.add_argument("kas")
-    missed.add_argument("id", nargs="?", help="the withdrawal that the item has paid or voided")
+    request = missed.add_mutually_exclusive_group()
+    request.add_argument("id", nargs="?", help="the withdrawal that the item has paid or voided")
+    request.add_argument("--event", help="the request's event key, if you do not know its id")
+    amount = add("amount", help="book the amount of an item that the feed has reported without one")
+    amount.add_argument("key")
+    amount.add_argument("kas")
     add("resume", help="confirm that every missing item is booked, and accept withdrawals again")
     assign = add("assign", help="move an item from review to a customer, or to the house")
     assign.add_argument("key")
@@ -533,7 +587,9 @@ def main() -> None:
         case "restored":
             exchange.restored(args.next_account)
         case "missed":
-            print(json.dumps(exchange.missed(args.key, to_sompi(args.kas), args.id)._asdict()))
+            print(json.dumps(exchange.missed(args.key, to_sompi(args.kas), args.id, args.event)._asdict()))
+        case "amount":
+            print(json.dumps(exchange.amount(args.key, to_sompi(args.kas))._asdict()))
         case "resume":
             exchange.resume()
         case "check":

@@ -100,8 +100,13 @@ class ExchangeTest(TestCase):
     def withdraw(self, kas: int = 4) -> str:
         return self.exchange.withdraw("w", "alice", RECIPIENT, kas * KAS)
 
-    def end(self, kind: str, kas: int | None, recipient: str | None = RECIPIENT) -> Item:
-        return item(kind, "w", kas, event=self.client.event_key("w"), recipient=recipient)
+    def end(self, kind: str, kas: int | None, id: str = "w") -> Item:
+        """The outcome of a request in the transaction "tx". A member that lacks the amount lacks the recipient too."""
+        event = self.client.event_key(id)
+        return item(kind, event, kas, transaction="tx", event=event, recipient=RECIPIENT if kas else None)
+
+    def key(self, id: str = "w") -> str:
+        return f"paid:{self.client.event_key(id)}"
 
     def send_later(self) -> None:
         self.exchange.db.execute("UPDATE withdrawals SET send_at = send_at - ?", (RESEND_SECONDS,))
@@ -352,8 +357,8 @@ class ExchangeTest(TestCase):
                 self.exchange.missed("paid:lost", 6 * KAS, "lost")
                 self.exchange.missed("fee:lost", KAS)
                 self.exchange.resume()
-            self.is_paused("paid:lost")
-            self.exchange.assign("paid:lost", "alice")
+            self.is_paused(self.key("lost"))
+            self.exchange.assign(self.key("lost"), "alice")
 
             self.has("alice", 4)
             self.assertRaisesRegex(ValueError, "already paid", self.exchange.withdraw, "lost", "alice", RECIPIENT, KAS)
@@ -364,8 +369,9 @@ class ExchangeTest(TestCase):
         self.has("alice", 10)
         self.is_paused("--since")
 
-        for key, name in [("paid:lost", "alice"), ("deposit:lost", "bob")]:
-            self.exchange.missed(key, 6 * KAS)
+        self.exchange.missed("paid:tx", 6 * KAS, "lost")
+        self.exchange.missed("deposit:lost", 6 * KAS)
+        for key, name in [(self.key("lost"), "alice"), ("deposit:lost", "bob")]:
             self.exchange.assign(key, name)
         self.is_paused("--since")
         self.exchange.resume()
@@ -435,12 +441,144 @@ class ExchangeTest(TestCase):
 
         self.has("alice", 6)
 
-    def test_a_lost_withdrawal_without_an_amount_stops_others_even_after_it_is_assigned(self) -> None:
-        self.book(4, item("paid", "lost", None))
-        self.exchange.assign("paid:lost", "alice")
-        self.book(None, deposit("a", 1))
+    def test_each_missed_outcome_of_a_batch_is_booked_once(self) -> None:
+        for id in "abcd":
+            self.exchange.withdraw(id, "alice", RECIPIENT, KAS)
+        self.follow(8)
 
-        self.is_paused("did not match")
+        for paid, void in [("a", "c"), ("b", "d")] * 2:
+            self.exchange.missed("paid:tx", KAS, paid)
+            self.exchange.missed("void:other", 0, void)
+
+        self.has("alice", 8)
+
+    def test_missed_payments_without_ids_are_told_apart_by_their_events(self) -> None:
+        self.follow(6)
+        self.assertRaisesRegex(ValueError, "--event", self.exchange.missed, "paid:tx", 2 * KAS)
+
+        for id in "ab":
+            self.exchange.missed("paid:tx", 2 * KAS, event=self.client.event_key(id))
+            self.exchange.missed("paid:tx", 2 * KAS, id)
+            self.exchange.assign(self.key(id), "alice")
+
+        self.has("alice", 6)
+
+    def test_missed_does_not_repeat_a_payment_of_the_feed(self) -> None:
+        self.withdraw()
+        self.book(6, self.end("paid", 4))
+        transaction, event = "a" * 64, self.client.event_key("w")
+
+        self.assertRaises(ValueError, self.exchange.missed, "paid:tx", 4 * KAS)
+        for given in (event, event.upper(), event[1:], transaction):
+            self.assertRaises(ValueError, self.exchange.missed, f"paid:{transaction}", 4 * KAS, event=given)
+
+        self.has("alice", 6)
+
+    def test_the_feed_does_not_repeat_a_missed_payment(self) -> None:
+        self.withdraw()
+        self.exchange.missed("paid:tx", 4 * KAS, "w")
+
+        self.book(5, self.end("paid", None), item("fee", "tx", 1), item("transfer", "tx", 4))
+
+        self.has("alice", 6)
+        self.exchange.resume()
+
+    def test_a_lost_withdrawal_without_an_amount_stops_others_until_its_customer_is_debited(self) -> None:
+        self.book(3, self.end("paid", None), item("fee", "tx", 1), item("transfer", "tx", 6))
+        with suppress(ValueError):
+            self.exchange.assign(self.key(), "alice")
+        self.is_paused("no amount")
+
+        self.exchange.amount(self.key(), 6 * KAS)
+        self.exchange.resume()
+        self.is_paused(self.key())
+        self.exchange.assign(self.key(), "alice")
+
+        self.has("alice", 4)
+        self.assertEqual(self.exchange.withdraw("x", "alice", RECIPIENT, KAS), "open")
+
+    def test_a_withdrawal_that_was_paid_without_an_amount_cannot_be_refunded(self) -> None:
+        self.withdraw()
+        self.book(5, self.end("paid", None), item("fee", "tx", 1), item("transfer", "tx", 4))
+        self.assertRaisesRegex(ValueError, "no amount", self.exchange.assign, self.key(), "alice")
+        self.assertRaisesRegex(ValueError, "already booked", self.exchange.missed, "void:tx", 0, "w")
+
+        self.exchange.amount(self.key(), 4 * KAS)
+
+        self.assertEqual(self.withdraw(), "paid")
+        self.has("alice", 6)
+
+    def test_a_payment_without_an_amount_pauses_withdrawals_without_a_transfer_or_a_balance(self) -> None:
+        self.book(None, self.end("paid", None), item("fee", "tx", None))
+
+        self.assertRaisesRegex(ValueError, "no amount", self.exchange.require_no_pause)
+
+    def test_a_batch_whose_transfer_holds_several_payments_and_the_fee_ends_with_the_right_balances(self) -> None:
+        self.book(20, deposit("b", 10, account=1))
+        self.withdraw()
+        self.exchange.withdraw("known", "bob", RECIPIENT, KAS)
+        page = [self.end("paid", None, id) for id in "wab"]
+        page += [self.end("paid", 1, "known"), item("fee", "tx", None), item("transfer", "tx", 10)]
+        self.book(9, *page)
+
+        for key, kas in [(self.key(), 4), (self.key("a"), 2), (self.key("b"), 3), ("fee:tx", 1)]:
+            self.assertRaisesRegex(ValueError, "no amount", self.exchange.resume)
+            for _ in range(2):
+                self.exchange.amount(key, kas * KAS)
+        self.exchange.assign(self.key("a"), "alice")
+        self.exchange.assign(self.key("b"), "bob")
+        self.exchange.resume()
+        self.book(9, *page)
+
+        self.exchange.require_no_pause()
+        self.has("alice", 4)
+        self.has("bob", 6)
+        self.assertEqual([self.exchange.check()[it] for it in ("house", "review", "toReview")], [-KAS, 0, 0])
+
+    def test_a_wrong_amount_stops_withdrawals_until_its_correction_is_assigned(self) -> None:
+        self.book(3, self.end("paid", None), item("fee", "tx", 1), item("transfer", "tx", 6))
+        self.exchange.amount(self.key(), 5 * KAS)
+        self.exchange.assign(self.key(), "alice")
+        self.assertRaisesRegex(ValueError, "differ", self.exchange.resume)
+        for key in (self.key(), "paid:tx", "deposit:first", f"assigned:{self.key()}"):
+            self.assertRaisesRegex(ValueError, "no item", self.exchange.amount, key, 6 * KAS)
+
+        self.exchange.missed("transfer:tx-correction", KAS)
+        self.assertRaisesRegex(ValueError, "assign transfer:tx-correction", self.exchange.resume)
+        self.exchange.assign("transfer:tx-correction", "alice")
+        self.exchange.resume()
+
+        self.has("alice", 4)
+
+    def test_the_transfer_of_another_transaction_is_booked(self) -> None:
+        self.book(3, self.end("paid", None), item("fee", "tx", 1), item("transfer", "tx", 4), item("transfer", "x", 2))
+
+        self.assertEqual([self.exchange.check()[it] for it in ("review", "difference")], [-2 * KAS, 4 * KAS])
+
+    def test_a_deposit_reaches_its_customer_when_it_gets_its_amount(self) -> None:
+        self.book(13, deposit("a", None, account=1))
+        self.assertRaises(OverflowError, self.exchange.amount, "deposit:a", 2**63)
+
+        self.exchange.amount("deposit:a", 3 * KAS)
+
+        self.has("bob", 3)
+
+    def test_a_page_that_explains_its_balance_or_has_none_does_not_sum_the_ledger(self) -> None:
+        self.withdraw()
+
+        with patch.object(self.exchange, "check", wraps=self.exchange.check) as check:
+            self.book(7, deposit("a", 2), self.end("paid", 4), item("fee", "tx", 1))
+            self.book(None, deposit("b", 1))
+
+        check.assert_not_called()
+
+    def test_a_page_that_does_not_explain_its_balance_pauses_withdrawals(self) -> None:
+        for kas, unexplained in [(10, deposit("a", 1)), (20, deposit("first", 10)), (9, item("new kind", "a", 1))]:
+            self.setUp()
+
+            self.book(kas, unexplained)
+
+            self.is_paused("did not match")
 
     def test_a_database_without_the_table_of_pauses_opens_and_is_compared_with_the_feed(self) -> None:
         self.exchange.db.execute("DROP TABLE pauses")
