@@ -229,7 +229,9 @@ class Exchange:
                 f"Then run `resume`. See {REPAIR_GUIDE}"
             )
 
-    def missed(self, key: str, sompi: int, id: str | None = None, event: str | None = None) -> Entry:
+    def missed(
+        self, key: str, sompi: int, id: str | None = None, event: str | None = None, conflict: bool = False
+    ) -> Entry:
         """Books an item that a person has found on the chain, unless it is a repetition. `id` is its withdrawal's."""
         kind, _, transaction = key.partition(":")
         if kind not in KINDS or not transaction:
@@ -250,11 +252,9 @@ class Exchange:
                 if json.loads(saved["item"]) != item.json:
                     raise ValueError(f"{saved['key']} is already booked: {saved['item']}")
                 return Entry(saved["book"], saved["sompi"], saved["account"])
-            entry = self._book(item)
-            self._pause_if_unbalanced()
-        return entry
+            return self._book_by_hand(item, conflict)
 
-    def amount(self, key: str, sompi: int) -> Entry:
+    def amount(self, key: str, sompi: int, conflict: bool = False) -> Entry:
         """Books an item that the feed has reported without an amount, unless it is a repetition."""
         with self._transaction():
             saved = self._row("SELECT * FROM ledger WHERE key = ? AND item IS NOT NULL", key)
@@ -263,8 +263,18 @@ class Exchange:
             if not self._row(f"{WITHOUT_AMOUNT} AND key = ?", key):
                 raise ValueError(f"there is no item {key!r} without an amount")
             self.db.execute("DELETE FROM ledger WHERE key = ?", (key,))
-            entry = self._book(with_amount(json.loads(saved["item"]), sompi))
-            self._pause_if_unbalanced()
+            return self._book_by_hand(with_amount(json.loads(saved["item"]), sompi), conflict)
+
+    def _book_by_hand(self, item: Item, conflict: bool) -> Entry:
+        """A booking cannot be undone, and an amount that differs from the withdrawal's is most likely mistyped."""
+        withdrawal = self._row("SELECT * FROM withdrawals WHERE event = ? AND state = 'open'", item.event)
+        if withdrawal and item.kind == "paid" and item.amount_sompi != withdrawal["sompi"] and not conflict:
+            raise ValueError(
+                f"the withdrawal {withdrawal['id']} is for {withdrawal['sompi']} sompi, not {item.amount_sompi}: "
+                "correct the key or the amount, or pass --conflict if the chain really shows this amount"
+            )
+        entry = self._book(item)
+        self._pause_if_unbalanced()
         return entry
 
     def resume(self) -> None:
@@ -563,6 +573,8 @@ def main() -> None:
     amount = add("amount", help="book the amount of an item that the feed has reported without one")
     amount.add_argument("key")
     amount.add_argument("kas")
+    for by_hand in (missed, amount):
+        by_hand.add_argument("--conflict", action="store_true", help="accept another amount than the withdrawal's")
     add("resume", help="confirm that every missing item is booked, and accept withdrawals again")
     assign = add("assign", help="move an item from review to a customer, or to the house")
     assign.add_argument("key")
@@ -587,9 +599,10 @@ def main() -> None:
         case "restored":
             exchange.restored(args.next_account)
         case "missed":
-            print(json.dumps(exchange.missed(args.key, to_sompi(args.kas), args.id, args.event)._asdict()))
+            entry = exchange.missed(args.key, to_sompi(args.kas), args.id, args.event, args.conflict)
+            print(json.dumps(entry._asdict()))
         case "amount":
-            print(json.dumps(exchange.amount(args.key, to_sompi(args.kas))._asdict()))
+            print(json.dumps(exchange.amount(args.key, to_sompi(args.kas), args.conflict)._asdict()))
         case "resume":
             exchange.resume()
         case "check":

@@ -550,6 +550,24 @@ class ExchangeTest(TestCase):
 
         self.has("alice", 4)
 
+    def test_a_mistyped_amount_of_an_open_withdrawal_is_refused_and_can_be_corrected(self) -> None:
+        self.withdraw()
+        self.assertRaisesRegex(ValueError, "--conflict", self.exchange.missed, "paid:tx", 3 * KAS, "w")
+        self.book(5, self.end("paid", None), item("fee", "tx", 1), item("transfer", "tx", 4))
+        for sompi in (0, 4, 4 * KAS - 1, 4 * KAS + 1, 6 * KAS):
+            self.assertRaisesRegex(ValueError, f"{4 * KAS} sompi", self.exchange.amount, self.key(), sompi)
+
+        self.exchange.amount(self.key(), 4 * KAS)
+
+        self.assertEqual([self.withdraw(), self.exchange.check()["review"]], ["paid", 0])
+
+    def test_a_person_can_confirm_that_another_amount_was_paid(self) -> None:
+        self.withdraw()
+
+        self.exchange.missed("paid:tx", 3 * KAS, "w", conflict=True)
+
+        self.assertEqual([self.withdraw(), self.exchange.check()["review"]], ["conflict", KAS])
+
     def test_the_transfer_of_another_transaction_is_booked(self) -> None:
         self.book(3, self.end("paid", None), item("fee", "tx", 1), item("transfer", "tx", 4), item("transfer", "x", 2))
 
