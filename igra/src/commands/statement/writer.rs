@@ -1,6 +1,6 @@
 //! Writes a statement in one of its formats, one item after the other, so that its length does not matter.
 
-use std::io::Write;
+use std::{collections::VecDeque, io::Write};
 
 use anyhow::{Context, Result, bail};
 use igra_api::{FeedGap, FeedItem, FeedItemKind as Kind};
@@ -42,6 +42,8 @@ pub struct Totals {
 pub struct Writer<W> {
     out: W,
     body: Body,
+    /// The gaps that have no row yet, the earliest first.
+    gaps: VecDeque<FeedGap>,
 }
 
 enum Body {
@@ -94,16 +96,13 @@ impl<W: Write + Send> Writer<W> {
             }
             Format::Xlsx => Body::Xlsx(Box::new(Sheets::new())),
         };
-        let mut writer = Self { out, body };
+        let mut writer = Self { out, body, gaps: unaccounted.iter().copied().collect() };
         writer.row(rows::of_period(*from, "opening", *opening, &format!("group {group}, by {member}")))?;
-        for gap in unaccounted {
-            let memo = format!("items may be missing until {}", time(gap.to.0));
-            writer.row(rows::of_period(gap.from.0, "unaccounted", None, &memo))?;
-        }
         Ok(writer)
     }
 
     pub fn item(&mut self, item: &FeedItem, balance: Option<Sompi>) -> Result<()> {
+        self.gaps_through(item.time.0)?;
         let Body::Json { is_first } = &mut self.body else { return self.row(rows::of_item(item, balance)) };
         let comma = if std::mem::take(is_first) { "" } else { "," };
         Ok(write!(self.out, "{comma}\n{}", serde_json::to_string(item)?)?)
@@ -111,6 +110,7 @@ impl<W: Write + Send> Writer<W> {
 
     /// Returns the warnings about the result.
     pub fn end(mut self, head: &Head, totals: &Totals, closing: Option<Sompi>) -> Result<Vec<String>> {
+        self.gaps_through(u64::MAX)?;
         // The sums have no rows, or a spreadsheet's sum of a column would count everything twice.
         self.row(rows::of_period(head.to, "closing", closing, ""))?;
         let warnings = match self.body {
@@ -130,6 +130,15 @@ impl<W: Write + Send> Writer<W> {
         };
         self.out.flush()?;
         Ok(warnings)
+    }
+
+    /// Writes the rows of the gaps that have begun by this time.
+    fn gaps_through(&mut self, at: u64) -> Result<()> {
+        while let Some(gap) = self.gaps.pop_front_if(|gap| gap.from.0 <= at) {
+            let memo = format!("items may be missing until {}", time(gap.to.0));
+            self.row(rows::of_period(gap.from.0, "unaccounted", None, &memo))?;
+        }
+        Ok(())
     }
 
     fn row(&mut self, cells: Row) -> Result<()> {
@@ -156,4 +165,41 @@ fn write_line(out: &mut impl Write, cells: Row) -> Result<()> {
 fn inside(object: &Value) -> String {
     let text = object.to_string();
     text[1..text.len() - 1].to_owned()
+}
+
+#[cfg(test)]
+mod tests {
+    use igra_core::UnixSeconds;
+    use igra_tx::TransactionId;
+
+    use super::*;
+
+    #[test]
+    fn the_row_of_a_gap_stands_where_the_gap_begins() {
+        for (gaps, items, expected) in [
+            (vec![], vec![20], "opening deposit closing"),
+            (vec![10], vec![10], "opening unaccounted deposit closing"),
+            (vec![30], vec![20, 30, 40], "opening deposit unaccounted deposit deposit closing"),
+            (vec![30, 50], vec![20, 60], "opening deposit unaccounted unaccounted deposit closing"),
+            (vec![30, 90], vec![40], "opening unaccounted deposit unaccounted closing"),
+            (vec![30], vec![], "opening unaccounted closing"),
+        ] {
+            assert_eq!(kinds_of_rows(&gaps, &items), expected);
+        }
+    }
+
+    fn kinds_of_rows(gaps: &[u64], items: &[u64]) -> String {
+        let unaccounted = gaps.iter().map(|at| FeedGap::new(UnixSeconds(*at), UnixSeconds(at + 5))).collect();
+        let (group, member) = (GroupId::from_bytes([1; 32]), "alpha".to_owned());
+        let head = Head { group, member, from: 10, to: 100, opening: None, unaccounted };
+        let (mut out, transaction) = (Vec::new(), TransactionId::from_bytes([2; 32]));
+        let mut writer = Writer::begin(&mut out, Format::Csv, &head).unwrap();
+        for at in items {
+            let item = FeedItem::new(at.to_string(), Kind::Deposit, UnixSeconds(*at), 0, transaction, None);
+            writer.item(&item, None).unwrap();
+        }
+        writer.end(&head, &Totals::default(), None).unwrap();
+        let text = String::from_utf8(out).unwrap();
+        Vec::from_iter(text.lines().skip(1).filter_map(|line| line.split(',').nth(1))).join(" ")
+    }
 }
