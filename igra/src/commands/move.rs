@@ -35,9 +35,9 @@ pub const EXAMPLES: &str = "Examples:
   igra init treasury2 --succeeds treasury --threshold 2 --members alpha,beta,delta
   igra move treasury --to treasury2
 
-No payments are made from the start of the move until it is final, which takes an hour on mainnet. Afterwards, resend
-open requests and payment lists to the new group with the same ids. Run the command in each cluster that has members,
-and run it again if it is interrupted. You need permission to exec into the members' pods.";
+No payments are made from the start of the move until it is final, which takes at least an hour on mainnet. Afterwards,
+resend open requests and payment lists to the new group with the same ids. Run the command in each cluster that has
+members, and run it again if it is interrupted. You need permission to exec into the members' pods.";
 
 const REASON: &str = "igra move";
 

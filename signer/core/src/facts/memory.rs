@@ -40,15 +40,16 @@ impl<R: Rules> Facts<'_, R> {
         events + transactions + internal + parents + self.policy.volumes.memory(self.events.unloaded.count)
     }
 
-    /// Whether the next sweep or migration waits until earlier internal transactions are final. Only accepted ones count,
-    /// because the others may never free their memory.
+    /// Whether the next sweep or migration waits until earlier ones are final. Only accepted ones count, because the others
+    /// may never free their memory. Consolidations do not count, so that they cannot delay the start of an urgent move.
     pub(crate) fn lacks_memory_to_move_coins(&self) -> bool {
         if !self.turns.is_memory_short {
             return false;
         }
         let is_open = |id| self.chain.accepted.get(&id).is_some_and(|it| !it.is_final && !it.unseen);
         let accepted = self.listed(&INTERNAL).filter(|tracked| tracked.transaction.is_some_and(is_open));
-        let inputs = accepted.filter_map(|tracked| tracked.body()).map(|body| body.inputs.len()).sum();
+        let moving = accepted.filter(|tracked| !tracked.is(ProposalKind::Consolidate));
+        let inputs = moving.filter_map(|tracked| tracked.body()).map(|body| body.inputs.len()).sum();
         self.memory_of_inputs(inputs) > self.memory() / RESERVED_SHARE
     }
 

@@ -145,7 +145,7 @@ fn an_exit_leaves_the_only_coin_to_a_recovery_sweep() {
 }
 
 /// A member whose policy also has a source of exits.
-fn bridge(me: u8, wait_ms: u64) -> Signer {
+pub(super) fn bridge(me: u8, wait_ms: u64) -> Signer {
     bridge_on(None, me, wait_ms)
 }
 
@@ -161,7 +161,7 @@ fn with_exits(lane: Option<Lane>, wait_ms: u64) -> Policy {
     policy
 }
 
-fn exit(id: u64) -> VerifiedEvent {
+pub(super) fn exit(id: u64) -> VerifiedEvent {
     VerifiedEvent { source: SourceName("l2".to_owned()), ..event(id) }
 }
 

@@ -1,12 +1,13 @@
-//! Tests that a wallet of any size is swept or moved within the memory limit.
+//! Tests that sweeps and migrations pause while memory is short, and that the pause holds up nothing else.
 
 use igra_tx::ProposalKind;
 
 use super::{
+    exits::{bridge, exit},
     sweeping::{confirm, with_rules},
     *,
 };
-use crate::{InternalRules, StoreWarnings, WalletUpdate, tests::kit::recipient};
+use crate::{Consolidate, InternalRules, StoreWarnings, WalletUpdate, tests::kit::recipient};
 
 const KINDS: [ProposalKind; 2] = [ProposalKind::Sweep, ProposalKind::Migrate];
 
@@ -50,6 +51,41 @@ fn a_migration_that_the_chain_has_not_accepted_holds_up_no_other() {
     assert_eq!(kinds(signed.proposals()), [ProposalKind::Migrate]);
 }
 
+#[test]
+fn consolidations_that_fill_the_memory_hold_up_no_sweep_or_migration() {
+    for kind in KINDS {
+        let (consolidate, successor) =
+            (Some(Consolidate { coins: 100, max_sompi_per_gram: 100 }), recipient(9));
+        let rules =
+            InternalRules { consolidate, successor: Some(successor.clone()), ..InternalRules::default() };
+        let mut signer = with_rules(0, rules);
+        let [consolidation] = show_large_wallet(&mut signer).try_into().unwrap();
+        signer.take(Input::MemoryShort(true));
+        assert_eq!(after_acceptance(&mut signer, &consolidation), []);
+
+        let step = match kind == ProposalKind::Sweep {
+            true => signer.hear(1, &Message::Hello(Hello { tag: Some([9; 32]), ..signer.hello() })),
+            false => signer.take_and_sign(Input::ConfirmSuccessor { successor, reason: "a leak".to_owned() }),
+        };
+
+        assert_eq!(kinds(step.proposals()), [kind]);
+    }
+}
+
+#[test]
+fn an_exit_leaves_no_coins_to_a_sweep_that_pauses() {
+    let mut signer = bridge(0, 0);
+    signer.wallet(Vec::new());
+    signer.hear(1, &Message::Hello(Hello { tag: Some([9; 32]), ..signer.hello() }));
+    signer.take(Input::MemoryShort(true));
+    let [sweep] = show_large_wallet(&mut signer).try_into().unwrap();
+    assert_eq!(after_acceptance(&mut signer, &sweep), []);
+
+    let step = signer.take_and_sign(Input::Event(exit(1)));
+
+    assert_eq!(kinds(step.proposals()), [ProposalKind::Pay]);
+}
+
 /// A proposer that is short of memory, and its first of several transactions of this kind.
 fn begun(kind: ProposalKind) -> (Signer, Proposal) {
     let successor = Some(recipient(9)).filter(|_| kind == ProposalKind::Migrate);
@@ -62,8 +98,17 @@ fn begun(kind: ProposalKind) -> (Signer, Proposal) {
         signer.restart_alone(StoreWarnings { backup: true, other_volume: false });
         signer.greeted();
     }
-    signer.take(Input::Chain(tip_at(100)));
     signer.take(Input::MemoryShort(true));
+    let mut proposed = show_large_wallet(&mut signer);
+    proposed.extend(signer.take_and_sign(Input::Drawn([7; 32])).proposals());
+    let [first] = proposed.try_into().unwrap();
+    assert_eq!(first.kind, kind);
+    (signer, first)
+}
+
+/// The node shows coins for four transactions. Returns what the signer proposes.
+fn show_large_wallet(signer: &mut Signer) -> Vec<Proposal> {
+    signer.take(Input::Chain(tip_at(100)));
     let coins = (1..=250).map(|number| coin(&signer.group, number, 5)).collect();
     let wallet = WalletUpdate {
         virtual_daa: 99,
@@ -72,11 +117,7 @@ fn begun(kind: ProposalKind) -> (Signer, Proposal) {
         fee_rate: FeeRate::new(100),
         synced: true,
     };
-    let mut proposed = signer.take_and_sign(Input::Wallet(wallet)).proposals();
-    proposed.extend(signer.take_and_sign(Input::Drawn([7; 32])).proposals());
-    let [first] = proposed.try_into().unwrap();
-    assert_eq!(first.kind, kind);
-    (signer, first)
+    signer.take_and_sign(Input::Wallet(wallet)).proposals()
 }
 
 /// What the signer proposes when the chain accepts its transaction, and it hears of the second approval.

@@ -37,9 +37,12 @@ impl<R: Rules> Facts<'_, R> {
     }
 
     /// The coins that batches of fresh exits leave to a recovery sweep. Exits carry no tags, so a steady stream of them
-    /// would otherwise keep a member in quarantine. After a view without progress, exits take any coin again.
+    /// would otherwise keep a member in quarantine. After a view without progress, and while the sweep pauses, exits take
+    /// any coin again.
     pub(crate) fn coins_left_to_sweep(&self, batches: &[Vec<EventKey>]) -> BTreeSet<Outpoint> {
-        if batches.iter().all(|batch| self.exit_form_of_all(batch).is_none()) || self.turns.views.failures > 0
+        if batches.iter().all(|batch| self.exit_form_of_all(batch).is_none())
+            || self.turns.views.failures > 0
+            || self.lacks_memory_to_move_coins()
         {
             return BTreeSet::new();
         }
