@@ -138,6 +138,16 @@ impl<'a, R: Rules> Facts<'a, R> {
         self.each(self.proposals.round(key).into_iter().flat_map(|round| &round.known))
     }
 
+    /// The inputs of proposals that no accepted transaction spends.
+    pub(crate) fn unspent_inputs(&self) -> BTreeSet<Outpoint> {
+        let is_unspent = |coin: &Outpoint| !self.chain.spent.contains_key(coin);
+        // Accepted consolidations stay known until they are final, and may have a hundred thousand inputs together.
+        let is_accepted = |id| self.chain.accepted.contains_key(&id);
+        let open = self.proposals.by_id.values().filter(|heard| !heard.transaction.is_some_and(is_accepted));
+        let inputs = open.filter_map(|heard| heard.body.as_ref()).flat_map(|body| &body.inputs);
+        inputs.map(|coin| coin.outpoint).filter(is_unspent).collect()
+    }
+
     /// The proposals that spend a coin.
     pub(crate) fn spending(&self, coin: &Outpoint) -> impl Iterator<Item = Tracked<'a>> + use<'a, '_, R> {
         self.each(self.proposals.by_coin.get(coin).into_iter().flatten())

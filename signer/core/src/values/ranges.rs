@@ -1,9 +1,6 @@
 //! The lowest and highest keys, and other help for searching ordered maps.
 
-use std::{
-    collections::BTreeMap,
-    ops::{Bound, RangeInclusive},
-};
+use std::ops::{Bound, RangeInclusive};
 
 use igra_tx::{EventKey, Outpoint, TransactionId};
 
@@ -20,12 +17,4 @@ pub(crate) fn outputs_of(id: &TransactionId) -> RangeInclusive<Outpoint> {
 /// All keys after the given one. Without one, all keys.
 pub(crate) fn keys_after<K>(key: Option<K>) -> (Bound<K>, Bound<K>) {
     (key.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded)
-}
-
-/// The keys that are in both maps. It goes through the smaller map.
-pub(crate) fn keys_of_both<K: Ord + Copy, A, B>(one: &BTreeMap<K, A>, other: &BTreeMap<K, B>) -> Vec<K> {
-    match one.len() <= other.len() {
-        true => one.keys().filter(|key| other.contains_key(key)).copied().collect(),
-        false => other.keys().filter(|key| one.contains_key(key)).copied().collect(),
-    }
 }

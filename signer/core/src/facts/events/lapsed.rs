@@ -93,8 +93,7 @@ impl<R: Rules> Facts<'_, R> {
     }
 
     fn is_void_under_way(&self) -> bool {
-        let unspent = self.proposals.by_coin.keys().filter(|coin| !self.chain.spent.contains_key(coin));
-        let mut rivals = unspent.flat_map(|coin| self.spending(coin));
+        let mut rivals = self.unspent_inputs().into_iter().flat_map(|coin| self.spending(&coin));
         self.has_young_void()
             || rivals.any(|tracked| {
                 tracked.is(ProposalKind::Void)

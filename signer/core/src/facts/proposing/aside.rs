@@ -56,7 +56,7 @@ impl<R: Rules> Facts<'_, R> {
         }
         // Events whose approvals hold a coin; those of them that share it with a payment; those with a void already.
         let [mut holding, mut yielding, mut begun] = [(); 3].map(|()| BTreeSet::<EventKey>::new());
-        for coin in self.proposals.by_coin.keys().filter(|coin| !self.chain.spent.contains_key(coin)) {
+        for coin in &self.unspent_inputs() {
             let mut events = BTreeSet::<EventKey>::new();
             for tracked in self.spending(coin).filter(|tracked| tracked.has_approvals()) {
                 events.extend(tracked.events());

@@ -55,7 +55,7 @@ impl<R: Rules> Facts<'_, R> {
         let shown = &self.chain.view.coins;
         let refused = self.proposals.refused_coins.keys().copied();
         let refused = refused.filter(|o| shown.contains_key(o) && self.is_widely_refused(o));
-        let held = keys_of_both(shown, &self.proposals.by_coin).into_iter().filter(held);
+        let held = self.unspent_inputs().into_iter().filter(|o| shown.contains_key(o) && held(o));
         self.chain
             .leaving
             .iter()

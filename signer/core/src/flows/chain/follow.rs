@@ -38,7 +38,7 @@ impl<R: Rules> Coordinator<R> {
 
     pub(crate) fn on_wallet(&mut self, update: WalletUpdate) {
         self.chain.take_wallet(&self.setup.group, update);
-        self.chain.note_missing(self.proposals.by_coin.keys());
+        self.chain.note_missing(&self.facts().unspent_inputs());
         self.judge_unseen();
         self.turns.try_coins_again();
         self.turns.recheck_awaiting_change();

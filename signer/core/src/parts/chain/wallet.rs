@@ -121,10 +121,9 @@ impl Chain {
         self.on_its_way = sum;
     }
 
-    /// Notes since when the node does not show these coins, if it is synced.
-    pub(crate) fn note_missing<'a>(&mut self, coins: impl Iterator<Item = &'a Outpoint>) {
-        let missing =
-            coins.filter(|coin| !self.view.coins.contains_key(coin) && !self.spent.contains_key(coin));
+    /// Notes since when the node does not show these unspent coins, if it is synced.
+    pub(crate) fn note_missing(&mut self, coins: &BTreeSet<Outpoint>) {
+        let missing = coins.iter().filter(|coin| !self.view.coins.contains_key(coin));
         let since = |coin: &Outpoint| self.missing_since.get(coin).copied().unwrap_or(self.view.virtual_daa);
         if self.synced {
             self.missing_since = missing.map(|coin| (*coin, since(coin))).collect();
