@@ -16,6 +16,8 @@ const EXTREMES: usize = 2 * MAX_INPUTS + 1;
 const SAMPLE: usize = 512;
 /// If fewer coins of a sample can pay alone, such coins are rare, and the payment chooses among the largest ones.
 const RARE: usize = 32;
+/// The most coins of a sample among which a payment chooses its second input.
+const SURPLUS_SAMPLE: usize = 64;
 
 impl Chain {
     pub(crate) fn is_large(&self) -> bool {
@@ -64,8 +66,12 @@ impl Chain {
             return igra_tx::absorb_surplus(group, &self.view, payment, limits, avoid, keep);
         }
         let Some(event) = payment.events.first().copied() else { return payment };
-        let sample = self.sample(group, event, avoid);
-        if sample.is_empty() || self.largest_free(group, Sompi::ZERO, avoid).nth(keep).is_none() {
+        let sample = Vec::from_iter(self.free_among(group, self.sample(event), avoid).take(SURPLUS_SAMPLE));
+        // Counting is slow, and a large wallet seldom needs it.
+        let has_plenty = sample.len() * self.view.coins.len() / SAMPLE > 2 * keep;
+        if sample.is_empty()
+            || !has_plenty && self.largest_free(group, Sompi::ZERO, avoid).nth(keep).is_none()
+        {
             return payment;
         }
         igra_tx::absorb_surplus(group, &self.view_of(older_half(sample)), payment, limits, avoid, 0)
@@ -116,24 +122,19 @@ impl Chain {
             Purpose::Consolidate | Purpose::Merge | Purpose::Sweep(_) | Purpose::Migrate(_) => return None,
         };
         let least = ample_amount(group, order.limits, total)?;
-        let mut ample = self.sample(group, event, order.avoid);
-        ample.retain(|coin| coin.amount >= least);
+        let sample = self.sample(event).filter(|coin| coin.amount >= least);
+        let mut ample = Vec::from_iter(self.free_among(group, sample, order.avoid));
         if ample.len() < RARE {
             ample = self.largest_free(group, least, order.avoid).take(SAMPLE).collect();
         }
         igra_tx::draft(group, &self.view_of(older_half(ample)), order).ok()
     }
 
-    /// The free ones of the coins whose ids follow the event's key. Both are hashes, so each event gets another sample.
-    fn sample<'a>(
-        &'a self,
-        group: &'a Group,
-        event: EventKey,
-        avoid: &'a BTreeSet<Outpoint>,
-    ) -> Vec<&'a Coin> {
+    /// The coins whose ids follow the event's key. Both are hashes, so each event gets another sample.
+    fn sample(&self, event: EventKey) -> impl Iterator<Item = &Coin> {
         let start = Outpoint { transaction: TransactionId::from_bytes(*event.as_bytes()), index: 0 };
         let around = self.view.coins.range(start..).chain(self.view.coins.range(..start));
-        self.free_among(group, around.take(SAMPLE).map(|(_, coin)| coin), avoid).collect()
+        around.take(SAMPLE).map(|(_, coin)| coin)
     }
 
     /// The view that the node would show if the wallet had only these coins.
@@ -200,7 +201,7 @@ mod tests {
             let order = Draft { avoid: &avoid, ..Draft::new(Purpose::Pay(&due), &limits) };
             let terms = Terms { payments: &due, exit: None, successor: None, limits: &limits };
             let free = chain.view.spendable(&group).filter(|coin| !avoid.contains(&coin.outpoint)).count();
-            for keep in [free - 1, free] {
+            for keep in [MAX_INPUTS, free - 1, free] {
                 let whole = igra_tx::draft(&group, &chain.view, &order)?;
                 let whole = igra_tx::absorb_surplus(&group, &chain.view, whole, &limits, &avoid, keep);
 
