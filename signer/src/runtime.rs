@@ -285,6 +285,8 @@ impl Signer {
         self.show_audited();
         self.show_capacity();
         self.bookkeeping.show(&self.coordinator);
+        self.node
+            .postpone_utxos(self.coordinator.may_postpone_wallet_read() && !self.bookkeeping.is_overdue());
         self.pace.show(self.coordinator.backlog(), self.coordinator.awaiting_change());
         self.performer.spans.learn(&turn.effects, |proposal| self.coordinator.proposal(proposal));
         self.performer.perform(turn.effects, &mut self.own);

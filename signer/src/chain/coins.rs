@@ -28,7 +28,10 @@ const SHARE: u32 = 10;
 /// The least pause between two reads, for each coin. However fast the node is, each read takes time from the payments.
 const PAUSE_PER_COIN: Duration = Duration::from_micros(100);
 
-/// The number of coins alone never makes the pause longer, because new coins cannot be spent until they are read.
+/// The pause is so many times as long while nothing waits for a new read.
+const POSTPONED_TIMES: u32 = 4;
+
+/// Only a slow node makes the pause longer, because new coins cannot be spent until they are read.
 const LONGEST_PAUSE: Duration = Duration::from_secs(30);
 
 /// The chain waits this long for the coins, because most wallets are read quickly.
@@ -86,6 +89,8 @@ struct Found {
 
 struct Read {
     virtual_daa: u64,
+    /// Whether the loop was told that the node is synced.
+    synced: bool,
     at: Instant,
     /// How long the next read waits.
     pause: Duration,
@@ -174,7 +179,7 @@ impl Coins {
         if self.under_way.as_ref().is_some_and(is_elsewhere) {
             self.under_way = None;
         }
-        if self.under_way.is_none() && !self.is_due(health.virtual_daa) {
+        if self.under_way.is_none() && !self.is_due(health, line.may_postpone_utxos()) {
             return None;
         }
         let wallet = &self.wallet;
@@ -184,15 +189,16 @@ impl Coins {
         let (at, took) = (Instant::now(), since.elapsed());
         match ended {
             Ok(Ok(Found { update, covenants, work })) => {
-                self.last =
-                    Some(Read::of(update.coins.len() + update.predecessor.len(), work, virtual_daa, at));
+                let (pause, synced) =
+                    (pause_after(update.coins.len() + update.predecessor.len(), work), health.is_of_use());
+                self.last = Some(Read { virtual_daa, synced, at, pause });
                 (self.changed_by.undone, self.uncounted) = (false, 0);
                 if self.failed.take().is_some() {
                     tracing::info!("the group's UTXOs can be read again");
                 }
                 let changed = (covenants != self.covenants).then(|| Input::CovenantCoins(covenants.clone()));
                 self.covenants = covenants;
-                let wallet = Input::Wallet(WalletUpdate { synced: health.is_of_use(), ..update });
+                let wallet = Input::Wallet(WalletUpdate { synced, ..update });
                 Some(changed.into_iter().chain([wallet]).collect())
             }
             // This lasts until an administrator acts, so the loop must stop trusting the coins that it has.
@@ -211,10 +217,15 @@ impl Coins {
         }
     }
 
-    fn is_due(&self, virtual_daa: u64) -> bool {
+    fn is_due(&self, health: &NodeHealth, may_postpone: bool) -> bool {
         let waits =
             self.failed.as_ref().is_some_and(|failure| failure.at.elapsed() < failure.pause.max(AGAIN));
-        !waits && !self.last.as_ref().is_some_and(|last| last.is_fresh(virtual_daa))
+        let is_fresh = |last: &Read| {
+            let age = last.at.elapsed();
+            age < last.lasts(health.is_of_use(), may_postpone)
+                || (last.virtual_daa == health.virtual_daa && age < AGAIN)
+        };
+        !waits && !self.last.as_ref().is_some_and(is_fresh)
     }
 
     fn fail(&mut self, failure: Failure) {
@@ -254,15 +265,17 @@ impl Wallet {
 }
 
 impl Read {
-    fn of(coins: usize, work: Duration, virtual_daa: u64, at: Instant) -> Self {
-        let for_coins = (PAUSE_PER_COIN * coins as u32).min(LONGEST_PAUSE);
-        Self { virtual_daa, at, pause: for_coins.max(work * SHARE) }
+    /// The time until the next read. Only a read tells the loop whether the node is synced, so that news is not postponed.
+    fn lasts(&self, synced: bool, may_postpone: bool) -> Duration {
+        match may_postpone && synced == self.synced {
+            true => (self.pause * POSTPONED_TIMES).min(LONGEST_PAUSE).max(self.pause),
+            false => self.pause,
+        }
     }
+}
 
-    fn is_fresh(&self, virtual_daa: u64) -> bool {
-        let age = self.at.elapsed();
-        age < self.pause || (self.virtual_daa == virtual_daa && age < AGAIN)
-    }
+fn pause_after(coins: usize, work: Duration) -> Duration {
+    (PAUSE_PER_COIN * coins as u32).min(LONGEST_PAUSE).max(work * SHARE)
 }
 
 #[cfg(test)]
@@ -299,9 +312,20 @@ mod tests {
             (90_000, 2_000, 20_000),
             (4_000_000, 1_000, 30_000),
         ] {
-            let read = Read::of(coins, Duration::from_millis(work_ms), 100, Instant::now());
+            assert_eq!(pause_after(coins, Duration::from_millis(work_ms)), Duration::from_millis(pause_ms));
+        }
+    }
 
-            assert_eq!(read.pause, Duration::from_millis(pause_ms));
+    #[test]
+    fn a_read_is_postponed_to_at_most_30_seconds_unless_the_node_gained_or_lost_its_sync() {
+        for (pause, postponed) in [(1, 4), (9, 30), (45, 45)] {
+            for synced in [true, false] {
+                let read =
+                    Read { virtual_daa: 100, synced, at: Instant::now(), pause: Duration::from_secs(pause) };
+
+                assert_eq!(read.lasts(synced, true).as_secs(), postponed);
+                assert_eq!([read.lasts(synced, false), read.lasts(!synced, true)], [read.pause; 2]);
+            }
         }
     }
 

@@ -49,6 +49,7 @@ pub struct Node {
     /// How long the last call over the chain's connection took.
     latency_ms: Arc<AtomicU64>,
     most_utxos: Arc<AtomicUsize>,
+    may_postpone_utxos: Arc<AtomicBool>,
     /// The result of the last read of the UTXOs.
     utxo_usage: watch::Sender<Option<Usage>>,
     metrics: ChainMetrics,
@@ -112,9 +113,15 @@ impl Node {
             clock: Arc::new(AtomicU64::new(1)),
             latency_ms: Arc::default(),
             most_utxos: Arc::new(AtomicUsize::new(MOST_UTXOS)),
+            may_postpone_utxos: Arc::default(),
             utxo_usage: watch::Sender::new(None),
             metrics,
         }
+    }
+
+    /// Says whether the UTXOs may be read less often, because nothing waits for them.
+    pub(crate) fn postpone_utxos(&self, may_postpone: bool) {
+        self.may_postpone_utxos.store(may_postpone, Ordering::Relaxed);
     }
 
     /// Makes no more calls to the nodes for which this returns false.
@@ -228,6 +235,10 @@ impl Line {
 
     pub(super) fn most_utxos(&self) -> usize {
         self.node.most_utxos.load(Ordering::Relaxed)
+    }
+
+    pub(super) fn may_postpone_utxos(&self) -> bool {
+        self.node.may_postpone_utxos.load(Ordering::Relaxed)
     }
 
     /// As [`Line::ask`], for the encoded UTXOs at some addresses.

@@ -22,6 +22,7 @@ const TRY_AGAIN: Duration = Duration::from_secs(5);
 /// The loop counts the final coins at most this often, and for at most a thousandth of its time.
 const COUNT_AGAIN: Duration = Duration::from_secs(1);
 const SHARE: u32 = 1_000;
+const OVERDUE_AFTER: Duration = Duration::from_secs(30);
 
 /// The loop's side of the channel: it tells the keeper how far the core is.
 pub(crate) struct Bookkeeping {
@@ -34,6 +35,11 @@ impl Bookkeeping {
     pub(crate) fn new(books: Arc<Books>, disk: Disk, metrics: Metrics) -> (Self, impl Future<Output = ()>) {
         let (progress, newest) = watch::channel(Progress::default());
         (Self { progress, count_at: Instant::now() }, keep(Keeper::new(books), newest, disk, metrics))
+    }
+
+    /// Whether the feed waits for a count of the final coins. After a reorganisation, that needs a new read of the wallet.
+    pub(crate) fn is_overdue(&self) -> bool {
+        self.count_at.elapsed() > OVERDUE_AFTER
     }
 
     /// All writes of the core must be in the store.

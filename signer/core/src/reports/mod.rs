@@ -15,3 +15,4 @@ pub(crate) mod open;
 pub(crate) mod overview;
 pub(crate) mod readiness;
 pub(crate) mod sessions;
+pub(crate) mod wallet;

@@ -60,6 +60,7 @@ mod unloading;
 mod unseen;
 mod voiding;
 mod volumes;
+mod wallet_reads;
 
 use std::collections::BTreeSet;
 
