@@ -14,7 +14,7 @@ use igra_devnet::{
     prepare::{self, PrepareOptions},
     up::{self, UpOptions},
 };
-use igra_group::{SOMPI_PER_KAS, Sompi};
+use igra_group::{Depths, SOMPI_PER_KAS, Sompi};
 use serde_json::json;
 use tokio::{
     signal::unix::{SignalKind, signal},
@@ -43,6 +43,9 @@ enum Command {
         /// How many members the group has.
         #[arg(long, default_value_t = 4)]
         members: u8,
+        /// The depth `final`, at ten blocks a second [default: mainnet's, which takes an hour]
+        #[arg(long, value_name = "BLOCKS", value_parser = clap::value_parser!(u64).range(Depths::default().settled..))]
+        final_depth: Option<u64>,
     },
     /// Measures the time from an event to its submitted transaction.
     Bench(BenchCommand),
@@ -188,7 +191,9 @@ async fn main() -> ExitCode {
             let UpCommand { keep, signer_bin, folder } = command;
             up::run(UpOptions { keep, signer_bin, folder }, stop_signal()).await
         }
-        Command::Production { threshold, members } => production((threshold, members)).await,
+        Command::Production { threshold, members, final_depth } => {
+            production((threshold, members), final_depth).await
+        }
         Command::Bench(command) => {
             let BenchCommand { plan, events, load, load_seconds, batch_wait, coins, signer_bin } = command;
             let options = BenchOptions { events, load, load_seconds, batch_wait, coins, signer_bin };
@@ -255,9 +260,9 @@ async fn node(command: NodeCommand) -> anyhow::Result<()> {
     Ok(())
 }
 
-async fn production(size: (u8, u8)) -> anyhow::Result<()> {
+async fn production(size: (u8, u8), final_depth: Option<u64>) -> anyhow::Result<()> {
     let mut options = TestbedOptions::new(Profile::Production, Sompi(1_000_000 * SOMPI_PER_KAS));
-    options.size = size;
+    (options.size, options.final_depth) = (size, final_depth);
     eprintln!("starting a node and a group, and depositing {}", options.funds);
     let serve = async |testbed: &mut Testbed| {
         let Testbed { fleet, node, recipient, .. } = &*testbed;
@@ -266,10 +271,16 @@ async fn production(size: (u8, u8)) -> anyhow::Result<()> {
             testbed.igra_pay()?.args([recipient, "10"]).as_std()
         );
         let urls: Vec<String> = fleet.signers.iter().map(|signer| signer.api.url()).collect();
-        println!(
-            "{}",
-            json!({"ready": true, "rpc": node.rpc_url(), "address": fleet.address(), "urls": urls, "folder": fleet.folder()})
-        );
+        let control = testbed.serve_control_api().await?;
+        let ready = json!({
+            "ready": true,
+            "rpc": node.rpc_url(),
+            "control": format!("http://{}", control.address()),
+            "address": fleet.address(),
+            "urls": urls,
+            "folder": fleet.folder(),
+        });
+        println!("{ready}");
         std::future::pending::<anyhow::Result<()>>().await
     };
     Testbed::run(&options, stop_signal(), serve).await.map(drop)

@@ -196,6 +196,11 @@ impl Node {
         Ok(Self { options, rpc, inner, ticker })
     }
 
+    /// A second handle of this node. Its requests fail once the node is stopped.
+    pub(crate) fn handle(&self) -> Self {
+        Self { options: self.options.clone(), rpc: self.rpc, inner: self.inner.clone(), ticker: None }
+    }
+
     /// The URL of this node for a signer's configuration: `grpc://host:port`.
     pub fn rpc_url(&self) -> String {
         format!("grpc://{}", self.rpc)

@@ -2,15 +2,17 @@
 
 mod security;
 
-use std::{collections::BTreeMap, path::PathBuf, time::Duration};
+use std::{collections::BTreeMap, path::PathBuf, sync::Arc, time::Duration};
 
 use anyhow::Context;
-use igra_config::{LogConfig, PolicyFile, TimingConfig};
-use igra_group::{Depths, Sompi};
+use igra_config::{ConsolidateRule, InternalFees, LogConfig, PolicyFile, TimingConfig};
+use igra_group::{Depths, SOMPI_PER_KAS, Sompi};
 use serde::Serialize;
 use tokio::process::Command;
 
-use crate::{Fleet, FleetOptions, Node, NodeOptions, fleet::DEPTHS, signer_binary, up::fresh_address};
+use crate::{
+    Fleet, FleetOptions, Node, NodeOptions, control::Control, fleet::DEPTHS, signer_binary, up::fresh_address,
+};
 pub use security::start_secured;
 
 /// The certificate of a group with TLS, in the fleet's folder.
@@ -57,6 +59,8 @@ pub struct TestbedOptions {
     pub signer_bin: Option<PathBuf>,
     /// Whether a second group with the same settings and funds uses the node, for comparison.
     pub has_control: bool,
+    /// Whether the policy has the `consolidate` and `internalFees` for 100 000 deposits a day.
+    pub consolidates: bool,
 }
 
 /// A node and a group that is ready to pay.
@@ -84,6 +88,7 @@ impl TestbedOptions {
             final_depth: None,
             signer_bin: None,
             has_control: false,
+            consolidates: false,
         }
     }
 }
@@ -136,6 +141,11 @@ impl Testbed {
         }
         self.node.fund_many(&self.fleet.address(), amount, count).await?;
         self.bury_deposits(count).await
+    }
+
+    /// Serves the node's control API, which has the faucet, on a free port of loopback.
+    pub async fn serve_control_api(&self) -> anyhow::Result<Control> {
+        Control::serve(Arc::new(self.node.handle()), igra_ports::free_port()?).await
     }
 
     /// `igra pay` with the group's URLs, policy and credentials. It runs in the fleet's folder.
@@ -218,6 +228,10 @@ async fn start_signers(fleet: &mut Fleet, options: &TestbedOptions) -> anyhow::R
 fn fleet_options(options: &TestbedOptions, kaspa_node: String) -> anyhow::Result<FleetOptions> {
     let mut policy = PolicyFile::default();
     policy.batch.wait_ms = Some(options.batch_wait_ms);
+    if options.consolidates {
+        policy.consolidate = Some(ConsolidateRule { coins: 1_000, max_sompi_per_gram: 100 });
+        policy.internal_fees = Some(InternalFees { max_sompi: Sompi(400 * SOMPI_PER_KAS), seconds: 86_400 });
+    }
     Ok(FleetOptions {
         threshold: options.size.0,
         members: options.size.1,

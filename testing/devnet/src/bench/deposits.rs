@@ -10,7 +10,7 @@ use anyhow::{Context, ensure};
 use clap::value_parser;
 use igra_group::{Group, SOMPI_PER_KAS, Sompi};
 use igra_scripts::deposit::{Account, Deposits};
-use igra_tx::Outpoint;
+use igra_tx::{MAX_POOL, Outpoint};
 use kaspa_consensus_core::tx::Transaction;
 use serde::Serialize;
 use tokio::time::{interval, sleep};
@@ -50,6 +50,9 @@ pub struct DepositsPlan {
     /// the default memory limit have room for the default pile, so the forwarder does not pause.
     #[arg(long, default_value_t = 80_000, value_parser = value_parser!(u32).range(2..))]
     pub pile: u32,
+    /// Lets the group consolidate half of the pile, with the policy for 100 000 deposits a day.
+    #[arg(long)]
+    pub consolidate: bool,
     /// How many members must sign a payment.
     #[arg(long, default_value_t = 2)]
     pub threshold: u8,
@@ -93,6 +96,7 @@ pub async fn run(plan: DepositsPlan, stop: impl Future<Output = ()>) -> anyhow::
     let options = TestbedOptions {
         size: (plan.threshold, plan.members),
         has_control: true,
+        consolidates: plan.consolidate,
         ..TestbedOptions::new(plan.profile, funds_for(payments))
     };
     let progress = Progress::start();
@@ -128,7 +132,10 @@ impl Bench<'_> {
         let steady_mib = peak_mib(&forwarder)?;
 
         let forwards_per_second = self.pile_up(&mut forwarder).await?;
-        self.testbed.bury_deposits(self.plan.pile as usize).await?;
+        match self.plan.consolidate {
+            true => self.consolidate_half().await?,
+            false => self.testbed.bury_deposits(self.plan.pile as usize).await?,
+        }
         let after = self.pay("after the pile", seconds).await?;
         let against_small_pile = self.pay_against_small_pile().await?;
         Ok(Figures {
@@ -228,6 +235,28 @@ impl Bench<'_> {
             .with_context(|| format!("if the forwarder is paused, lower --pile\n{}", forwarder.log()))?;
         forwarder.await_scan(SCANNED_WITHIN).await?;
         Ok(Compared { measured: log.per_second(own)?, floor: log.per_second(plain)? })
+    }
+
+    /// Leaves the group with many UTXOs, and with many consolidations that are not final.
+    async fn consolidate_half(&self) -> anyhow::Result<()> {
+        let Testbed { fleet, node, .. } = self.testbed;
+        self.testbed.bury_deposits(1).await?;
+        // A group may keep twice its largest pool.
+        let target = (self.plan.pile as usize / 2).max(2 * MAX_POOL);
+        let (mut fewest, mut since) = (usize::MAX, Instant::now());
+        while fewest > target {
+            ensure!(
+                since.elapsed() < SEEN_WITHIN,
+                "consolidation has stopped at {fewest} UTXOs: lower --pile"
+            );
+            sleep(Duration::from_secs(10)).await;
+            let utxos = node.utxos(&fleet.address()).await?.len();
+            self.progress.say(format!("consolidating {utxos} UTXOs down to {target}"));
+            if utxos < fewest {
+                (fewest, since) = (utxos, Instant::now());
+            }
+        }
+        Ok(())
     }
 
     /// Gives the control group a small pile, so that its payments have two inputs too. The remaining difference is the cost
