@@ -30,6 +30,9 @@ const GIVE_UP: Duration = Duration::from_secs(60);
 pub(crate) const WARM_UP: Duration = Duration::from_secs(60);
 /// A request that still has no connection this long after the end of a run is not sent.
 const OVERTIME: Duration = Duration::from_secs(2);
+/// In a comparison, each request comes this much earlier than the rate says. Otherwise all requests of a group would meet
+/// the miner and the looks at the mempool at the same point of their cycles, and that point would decide the latency.
+const DRIFT: Duration = Duration::from_millis(1);
 
 /// Smaller coins cost nodes so much storage that the chain takes only some hundred such payments a second.
 pub(crate) const AMOUNT: Sompi = Sompi(10 * igra_group::SOMPI_PER_KAS);
@@ -114,7 +117,9 @@ pub(crate) async fn compare(
     let mut first = Load::new(group, node, &recipient, rate, seconds).await?;
     let mut second = Load::new(control, node, &other, rate, seconds).await?;
     first.meter.start = second.meter.start;
-    second.meter.start += Duration::from_secs(1) / (2 * rate);
+    first.period -= DRIFT;
+    second.period = first.period;
+    second.meter.start += first.period / 2;
     let of_control = progress.about("control group");
     let (measured, floor) = tokio::try_join!(send(first, progress), send(second, &of_control))?;
     Ok([measured.report, floor.report])
@@ -124,7 +129,7 @@ async fn send(load: Load<'_>, progress: &Progress) -> anyhow::Result<Run> {
     let Load { rate, lasts, .. } = load;
     let seconds = lasts.as_secs() as u32;
     let total = rate * seconds;
-    let mut clock = interval_at(load.meter.start.into(), Duration::from_secs(1) / rate);
+    let mut clock = interval_at(load.meter.start.into(), load.period);
     clock.set_missed_tick_behavior(MissedTickBehavior::Burst);
     let ticks = stream::unfold((clock, 0), |(mut clock, number)| async move {
         clock.tick().await;
@@ -186,6 +191,8 @@ struct Load<'a> {
     clients: Vec<(ApiClient, Semaphore)>,
     meter: Meter<'a>,
     rate: u32,
+    /// The time between two requests.
+    period: Duration,
     lasts: Duration,
 }
 
@@ -217,12 +224,13 @@ impl<'a> Load<'a> {
         seconds: u32,
     ) -> anyhow::Result<Self> {
         let (clients, meter) = (clients(fleet)?, Meter::start(fleet, node, recipient).await?);
-        Ok(Self { fleet, recipient, clients, meter, rate, lasts: Duration::from_secs(seconds.into()) })
+        let (period, lasts) = (Duration::from_secs(1) / rate, Duration::from_secs(seconds.into()));
+        Ok(Self { fleet, recipient, clients, meter, rate, period, lasts })
     }
 
     /// None if the run ended before the request was sent.
     async fn one(&self, number: u32) -> Option<Event> {
-        let offset = Duration::from_secs(1) * number / self.rate;
+        let offset = self.period * number;
         let due = self.meter.start + offset;
         let late = due.elapsed();
         let amount = amount_of(number, self.rate);
