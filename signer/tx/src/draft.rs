@@ -276,14 +276,20 @@ impl<'a> Order<'a> {
                     (alone, _) => alone,
                 }
             }
-            Purpose::Migrate(_) => self.migrate(&at_most(2 * MAX_INPUTS, free().collect(), largest)),
+            Purpose::Migrate(_) => self.migrate(free().collect()),
         }
     }
 
-    /// Moves the first coins. The last two migrations take every other coin each, because a small coin that is left alone
-    /// cannot pay its fee, and the successor would wait for it.
-    fn migrate(&self, coins: &[&Coin]) -> Result<Proposal, DraftError> {
-        let full = self.gather(coins, 1)?;
+    /// Moves the largest and the oldest coins in turn. The largest are most at risk if keys have leaked. The successor waits
+    /// for the oldest, so a stream of new deposits must not displace them.
+    ///
+    /// The last two migrations take every other coin each, because a small coin that is left alone cannot pay its fee.
+    fn migrate(&self, free: Vec<&Coin>) -> Result<Proposal, DraftError> {
+        let oldest = at_most(MAX_INPUTS, free.clone(), |coin| (coin.daa_score, largest(coin)));
+        let coins = at_most(2 * MAX_INPUTS, free, largest);
+        let mut taken = BTreeSet::new();
+        let in_turn = coins.iter().zip(oldest).flat_map(|(large, old)| [*large, old]);
+        let full = self.gather(&Vec::from_iter(in_turn.filter(|coin| taken.insert(coin.outpoint))), 1)?;
         let left = coins.len() - full.inputs.len();
         if left == 0 || left >= full.inputs.len() {
             return Ok(full);

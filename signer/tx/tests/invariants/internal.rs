@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use igra_group::Sompi;
 use igra_tx::{
-    ChainView, CheckError, Draft, DraftError, EventKey, Outpoint, Output, Proposal, ProposalKind, Purpose,
-    Script, Tag, Terms,
+    ChainView, CheckError, Coin, Draft, DraftError, EventKey, Outpoint, Output, Proposal, ProposalKind,
+    Purpose, Script, Tag, Terms,
 };
 use proptest::prelude::*;
 
@@ -128,6 +128,26 @@ fn a_migration_takes_the_largest_coin_first() {
         let view = keyed.view(&Vec::from_iter((1..=count).map(|number| number * KAS)));
         let moved = drafted(&keyed, &view, Purpose::Migrate(&recipient(9))).unwrap();
         assert_eq!(moved.inputs.iter().map(|coin| coin.amount.0).max(), Some(count * KAS));
+    }
+}
+
+#[test]
+fn later_and_larger_deposits_do_not_keep_old_coins_from_moving() {
+    for keyed in [keyed(2, 3), keyed(3, 4), keyed(8, 15)] {
+        for (old, amount) in [(1, 2_200_000), (100, 2_200_000), (100, KAS)] {
+            let mut view = keyed.view(&vec![amount; old]);
+            let is_old = |coin: &&Coin| coin.amount.0 == amount;
+            while let left @ 1.. = view.coins.values().filter(is_old).count() {
+                let deposits = (101..=255).map(|number| Coin { daa_score: 8, ..keyed.coin(number, 2 * KAS) });
+                view.coins.extend(deposits.map(|coin| (coin.outpoint, coin)));
+
+                let moved = drafted(&keyed, &view, Purpose::Migrate(&recipient(9))).unwrap();
+
+                assert_eq!(moved.inputs.iter().filter(is_old).count(), left.min(moved.inputs.len() / 2));
+                assert_eq!(checked(&keyed, &view, &moved), Ok(()));
+                view.coins.retain(|outpoint, _| !moved.outpoints().contains(outpoint));
+            }
+        }
     }
 }
 

@@ -3,6 +3,8 @@
 //!
 //! A shortlist may change what the proposer drafts. It never changes the result of a check.
 
+use std::{cmp::Reverse, iter::once};
+
 use igra_tx::{ChainView, CheckError, Draft, FeeLimits, MAX_INPUTS, MAX_POOL, Terms, ample_amount};
 
 use super::Chain;
@@ -39,12 +41,11 @@ impl Chain {
                 let smallest = self.largest(group.dust()).rev();
                 self.view_of(self.free_among(group, smallest, order.avoid).take(EXTREMES))
             }
-            Purpose::Pay(_)
-            | Purpose::Exit(_)
-            | Purpose::ExitOn(..)
-            | Purpose::Void(_)
-            | Purpose::Merge
-            | Purpose::Migrate(_) => {
+            Purpose::Migrate(_) => {
+                let largest = self.largest_free(group, Sompi::ZERO, order.avoid).take(EXTREMES);
+                self.view_of(largest.chain(self.oldest_free(group, order.avoid)))
+            }
+            Purpose::Pay(_) | Purpose::Exit(_) | Purpose::ExitOn(..) | Purpose::Void(_) | Purpose::Merge => {
                 let shared = order.must_share.iter().flat_map(|earlier| &earlier.inputs);
                 let anchors = shared.filter_map(|coin| self.view.coins.get(&coin.outpoint));
                 self.view_of(self.largest_free(group, Sompi::ZERO, order.avoid).take(EXTREMES).chain(anchors))
@@ -128,6 +129,22 @@ impl Chain {
             ample = self.largest_free(group, least, order.avoid).take(SAMPLE).collect();
         }
         igra_tx::draft(group, &self.view_of(older_half(ample)), order).ok()
+    }
+
+    /// The oldest free coins, enough for one transaction. Only a move needs them, so no index is kept.
+    fn oldest_free(&self, group: &Group, avoid: &BTreeSet<Outpoint>) -> Vec<&Coin> {
+        let mut oldest = BTreeMap::new();
+        for coin in self.view.coins.values() {
+            let rank = (coin.daa_score, Reverse(coin.amount), coin.outpoint);
+            let is_older = oldest.len() < MAX_INPUTS || oldest.keys().next_back() > Some(&rank);
+            if is_older && self.free_among(group, once(coin), avoid).next().is_some() {
+                oldest.insert(rank, coin);
+            }
+            if oldest.len() > MAX_INPUTS {
+                oldest.pop_last();
+            }
+        }
+        oldest.into_values().collect()
     }
 
     /// The coins whose ids follow the event's key. Both are hashes, so each event gets another sample.
