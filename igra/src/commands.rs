@@ -14,6 +14,7 @@ mod held;
 mod init;
 mod join;
 mod keygen;
+mod keys;
 mod r#move;
 mod owners;
 mod pay;
@@ -32,7 +33,7 @@ use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 
 /// The commands as `igra --help` lists them.
 const TASKS: [(&str, &[&str]); 8] = [
-    ("Set up a group", &["init", "join", "policy", "owners"]),
+    ("Set up a group", &["init", "join", "policy", "owners", "keys"]),
     ("Grant access to people and applications", &["access", "token", "keygen"]),
     ("Pay", &["pay", "approve", "cancel", "relay"]),
     ("Receive", &["deposits"]),
@@ -100,6 +101,9 @@ enum Command {
     /// Set a group's owners, several of whom must sign each policy.
     #[command(subcommand, after_help = owners::EXAMPLES)]
     Owners(owners::Owners),
+    /// Wrap the members' keys with Vault, so that their Secrets hold only ciphertexts.
+    #[command(subcommand, after_help = keys::EXAMPLES)]
+    Keys(keys::Keys),
     /// Halt the members, to stop all payments immediately.
     #[command(after_help = halt::EXAMPLES)]
     Halt(halt::Halt),
@@ -155,6 +159,7 @@ pub async fn run() -> anyhow::Result<()> {
         Command::Policy(policy::Policy::Sign(command)) => command.run(),
         Command::Policy(policy::Policy::Confirm(command)) => command.run().await,
         Command::Owners(owners::Owners::Set(command)) => command.run().await,
+        Command::Keys(command) => command.run().await,
         Command::Halt(command) => command.run().await,
         Command::Resume(command) => command.run().await,
         Command::Why(command) => command.run().await,
@@ -200,8 +205,8 @@ mod tests {
     fn every_command_takes_the_group_as_an_option() {
         let cli = Cli::command();
         let needs_no_group =
-            ["completions", "policy", "sign", "owners", "relay", "keygen", "deposits", "rescue"];
-        let inner = ["policy", "owners", "deposits"]
+            ["completions", "policy", "sign", "owners", "keys", "relay", "keygen", "deposits", "rescue"];
+        let inner = ["policy", "owners", "keys", "deposits"]
             .into_iter()
             .flat_map(|name| cli.find_subcommand(name).unwrap().get_subcommands());
         for command in

@@ -7,6 +7,7 @@ pub mod member;
 pub mod passphrase;
 pub mod personal;
 pub mod tokens;
+pub mod vault;
 
 pub use card::Card;
 pub use credentials::Credentials;
@@ -15,3 +16,4 @@ pub use member::{KeyPlaces, member_name, secret_name};
 pub use passphrase::Passphrase;
 pub use personal::KeyFile;
 pub use tokens::Tokens;
+pub use vault::Wrapping;

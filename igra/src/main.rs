@@ -14,11 +14,13 @@ mod cluster;
 mod commands;
 mod connect;
 mod file;
+mod health;
 mod kaspad;
 mod keys;
 mod offline;
 mod payments;
 mod policy;
+mod replacement;
 mod terminal;
 mod web;
 

@@ -8,7 +8,7 @@ use kube::{
     Api, ResourceExt,
     api::{DynamicObject, Patch, PatchParams},
 };
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::cluster::Cluster;
 
@@ -20,7 +20,8 @@ const TRIES: usize = 20;
 pub struct Mark(pub &'static str);
 
 impl Mark {
-    pub const PINNING: Self = Self("igra.dev/pinning");
+    /// The member's Secret is being replaced. All commands that do so share it, so each can finish another's work.
+    pub const REPLACING: Self = Self("igra.dev/pinning");
     pub const RECOVERING: Self = Self("igra.dev/recovering");
 
     pub fn has(self, group: &impl ResourceExt, member: &str) -> bool {
@@ -39,34 +40,29 @@ pub struct Suspension {
     group: String,
     member: String,
     mark: Mark,
+    changes: Value,
 }
 
 impl Suspension {
     pub fn of(cluster: &Cluster, group: &SignerGroup, member: &str, mark: Mark) -> Self {
         let groups = cluster.untyped::<SignerGroup>();
-        Self { groups, group: group.name_any(), member: member.to_owned(), mark }
+        Self { groups, group: group.name_any(), member: member.to_owned(), mark, changes: json!({}) }
+    }
+
+    /// Each write also applies this merge patch to the member's `local`.
+    pub fn changing(self, changes: Value) -> Self {
+        Self { changes, ..self }
     }
 
     /// Suspends the member, or starts it again if this command suspended it.
     pub async fn set(&self, is_suspended: bool) -> Result<()> {
         for _ in 0..TRIES {
-            let mut group = self.groups.get(&self.group).await?;
-            let mut marked = self.mark.members(&group);
-            if is_suspended {
-                marked.insert(self.member.clone());
-            } else if !marked.remove(&self.member) {
+            let Some(patch) = self.patch(&self.groups.get(&self.group).await?, is_suspended)? else {
                 return Ok(());
-            }
-            let mut members = group.data["spec"]["members"].take();
-            let own =
-                members.as_array_mut().into_iter().flatten().find(|member| member["name"] == self.member);
-            own.with_context(|| format!("the member {} has been removed from the group", self.member))?["local"]
-                ["suspend"] = is_suspended.into();
-            let annotations =
-                json!({self.mark.0: (!marked.is_empty()).then(|| Vec::from_iter(marked).join(","))});
-            let metadata = json!({"resourceVersion": group.resource_version(), "annotations": annotations});
-            let patch = Patch::Merge(json!({"metadata": metadata, "spec": {"members": members}}));
-            match self.groups.patch(&self.group, &PatchParams::default(), &patch).await {
+            };
+            // An older CRD would drop a new field silently.
+            let params = PatchParams::default().validation_strict();
+            match self.groups.patch(&self.group, &params, &Patch::Merge(patch)).await {
                 Err(kube::Error::Api(status)) if status.is_conflict() => {}
                 done => {
                     return done
@@ -76,5 +72,24 @@ impl Suspension {
             }
         }
         bail!("could not update the group {}, because another client keeps modifying it", self.group)
+    }
+
+    /// `None` if the group needs no change.
+    fn patch(&self, group: &DynamicObject, is_suspended: bool) -> Result<Option<Value>> {
+        let (mut marked, mut members) = (self.mark.members(group), group.data["spec"]["members"].clone());
+        let own = members.as_array_mut().into_iter().flatten().find(|member| member["name"] == self.member);
+        let own =
+            own.with_context(|| format!("the member {} has been removed from the group", self.member))?;
+        json_patch::merge(&mut own["local"], &self.changes);
+        let is_toggled =
+            if is_suspended { marked.insert(self.member.clone()) } else { marked.remove(&self.member) };
+        if is_suspended || is_toggled {
+            own["local"]["suspend"] = is_suspended.into();
+        }
+        let annotations =
+            json!({self.mark.0: (!marked.is_empty()).then(|| Vec::from_iter(marked).join(","))});
+        let metadata = json!({"resourceVersion": group.resource_version(), "annotations": annotations});
+        let is_changed = is_toggled || members != group.data["spec"]["members"];
+        Ok(is_changed.then(|| json!({"metadata": metadata, "spec": {"members": members}})))
     }
 }

@@ -25,7 +25,9 @@ use serde_json::json;
 use self::predecessor::Predecessor;
 use crate::{
     cluster::{Cluster, ClusterFlags, GroupName, apply, as_applied},
-    keys::{Credentials, Joined, KeyPlaces, KeysAre, Passphrase, Tokens, card::person, entries, member},
+    keys::{
+        Credentials, Joined, KeyPlaces, KeysAre, Passphrase, Tokens, Wrapping, card::person, entries, member,
+    },
     terminal::{Output, Progress},
 };
 
@@ -56,6 +58,8 @@ pub struct Init {
     group: GroupName,
     #[arg(skip)]
     name: String,
+    #[arg(skip)]
+    namespace: String,
     /// Whether the cluster chooses the user of each pod.
     #[arg(skip)]
     has_assigned_users: bool,
@@ -84,6 +88,8 @@ pub struct Init {
     backup: PathBuf,
     #[command(flatten)]
     passphrase: Passphrase,
+    #[command(flatten)]
+    wrapping: Wrapping,
     /// Your name as an approver of payments [default: your login]
     #[arg(long, value_name = "NAME")]
     approver: Option<String>,
@@ -151,6 +157,7 @@ impl Init {
         }
         let namespace = self.old.as_ref().and_then(|old| old.group.namespace());
         let cluster = self.target.connect(namespace.as_ref().unwrap_or(&self.name)).await?;
+        self.namespace.clone_from(&cluster.namespace);
         self.has_assigned_users = cluster.assigns_users().await?;
         let places = KeyPlaces {
             cluster: &cluster,
@@ -158,6 +165,7 @@ impl Init {
             network: self.network(),
             folder: &self.backup,
             passphrase: &self.passphrase,
+            wrapping: &self.wrapping,
             existing: &Default::default(),
             owners: owners.as_ref().map(Owners::hash),
         };
@@ -195,11 +203,15 @@ impl Init {
                 self.tell_key_holder(wallet, &cluster.namespace);
                 return Ok(());
             }
-            for member in
-                group.spec.members.iter().filter(|member| member.local.is_some() && owners.is_some())
-            {
-                let found = member::find(&cluster, &member::secret_name(&self.name, &member.name)).await?;
-                found.map(|found| places.check_pin(&member.name, found.owners)).transpose()?;
+            let has_demands =
+                owners.is_some() || self.wrapping.vault.is_some() || self.wrapping.without_vault;
+            for member in group.spec.members.iter().filter(|member| member.local.is_some() && has_demands) {
+                if let Some(found) =
+                    member::find(&cluster, &member::secret_name(&self.name, &member.name)).await?
+                {
+                    places.check_pin(&member.name, found.owners)?;
+                    found.check_wrapping(&self.wrapping, places.names(&member.name))?;
+                }
             }
             return self.finish(&cluster, &progress, wallet.as_ref(), false).await;
         }
@@ -208,6 +220,7 @@ impl Init {
             "you lack permission to read the Secrets of all members, so you cannot create the group: run \
              this command again after a person with the Role igra-founder has run it"
         );
+        self.check_wrapping(&cluster, joined.as_deref().unwrap_or_default()).await?;
         if cluster.make_namespace().await? {
             progress.done(format!("namespace {}", cluster.namespace));
         }
@@ -321,6 +334,22 @@ impl Init {
         Ok(())
     }
 
+    /// Wrapped keys need `local.vault` to start, and a successor must not drop Vault because a flag was forgotten.
+    async fn check_wrapping(&self, cluster: &Cluster, joined: &[Joined]) -> Result<()> {
+        if let Some(old) = &self.old {
+            let uses_vault =
+                old.group.spec.members.iter().flat_map(|it| &it.local).any(|it| it.vault.is_some());
+            self.wrapping.check_is_decided(&old.group.name_any(), uses_vault)?;
+        }
+        let here = joined.iter().filter(|it| it.keys == KeysAre::Here).map(|it| &it.entry.name);
+        let local = Vec::from_iter(here.chain(&self.members));
+        for name in &local {
+            let found = member::find(cluster, &member::secret_name(&self.name, name)).await?;
+            self.wrapping.check_is_decided(name, found.is_some_and(|found| found.vault.is_some()))?;
+        }
+        self.wrapping.check_serves(local.len())
+    }
+
     /// Asks the API server whether it would take such a group, before keys are made for it.
     async fn rehearse(&self, cluster: &Cluster) -> Result<()> {
         let stand_in = |(at, name): (usize, &String)| {
@@ -342,7 +371,13 @@ impl Init {
 
     async fn dry_run(&self, cluster: &Cluster, members: &[Joined]) -> Result<()> {
         let trial = PostParams { dry_run: true, ..PostParams::default() };
-        Ok(cluster.groups().create(&trial, &self.group(members)?).await.map(drop)?)
+        let accepted = cluster.groups().create(&trial, &self.group(members)?).await?;
+        ensure!(
+            self.wrapping.vault.is_none()
+                || accepted.spec.members.iter().flat_map(|it| &it.local).all(|it| it.vault.is_some()),
+            "the cluster's SignerGroup CRD has no `local.vault`: upgrade the operator first"
+        );
+        Ok(())
     }
 
     /// Fails if the group that is there is another one than the one that was asked for.

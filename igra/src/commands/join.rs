@@ -10,7 +10,7 @@ use igra_keys::{Entry, kaspawallet::FromKaspawallet};
 
 use crate::{
     cluster::{ClusterFlags, GroupName},
-    keys::{KeyPlaces, Passphrase, member_name},
+    keys::{KeyPlaces, Passphrase, Wrapping, member_name},
     terminal::Progress,
 };
 
@@ -46,6 +46,8 @@ pub struct Join {
     #[command(flatten)]
     passphrase: Passphrase,
     #[command(flatten)]
+    wrapping: Wrapping,
+    #[command(flatten)]
     existing: FromKaspawallet,
     #[command(flatten)]
     target: ClusterFlags,
@@ -65,6 +67,7 @@ impl Join {
             network: self.network,
             folder: &self.backup,
             passphrase: &self.passphrase,
+            wrapping: &self.wrapping,
             existing: &self.existing,
             owners,
         };

@@ -1,33 +1,25 @@
 //! `igra owners set`: pins the members of this cluster to owners, one after another, while the group pays.
-//!
-//! The backup gets the pin before the Secret is deleted, so a key is never in only one place that is about to go. Each step
-//! looks at what is there, so the command can be run again after any interruption.
 
 use std::path::PathBuf;
 
 use anyhow::{Context, Result, ensure};
 use clap::{Args, Subcommand};
 use igra_config::SignedPolicy;
-use igra_crds::{
-    ConditionType, LocalMember, MemberSpec, SignerGroup,
-    convert::{group_of, signed_policy},
-};
+use igra_crds::{ConditionType, SignerGroup, convert::signed_policy};
 use igra_group::Digest;
-use igra_keys::{Backup, MemberSecrets};
-use k8s_openapi::api::core::v1::Pod;
-use kube::{ResourceExt, api::ListParams};
+use k8s_openapi::api::core::v1::Secret;
+use kube::ResourceExt;
 use serde_json::json;
-use zeroize::Zeroizing;
 
 use crate::{
-    cluster::{Cluster, ClusterFlags, Mark, Suspension},
-    connect::PodExec,
-    keys::{Passphrase, member, secret_name},
+    cluster::{Cluster, ClusterFlags},
+    keys::{Passphrase, Wrapping, member},
     policy::{
         check_for,
         confirmation::{Order, show},
-        file, local_members,
+        file,
     },
+    replacement::{self, LoginCheck, Replacement},
     terminal::{Output, Progress, confirm},
 };
 
@@ -66,6 +58,10 @@ pub struct Set {
     #[command(flatten)]
     passphrase: Passphrase,
     #[command(flatten)]
+    wrapping: Wrapping,
+    #[command(flatten)]
+    login: LoginCheck,
+    #[command(flatten)]
     target: ClusterFlags,
     /// To change the owners: the hash of the owners to which the keys are currently pinned
     #[arg(long, value_name = "HASH")]
@@ -80,21 +76,6 @@ pub struct Set {
     output: Output,
 }
 
-/// A local member with everything that its new Secret needs.
-struct Member {
-    name: String,
-    /// The name of its Secret.
-    secret: String,
-    file: PathBuf,
-    backup: Backup,
-    secrets: MemberSecrets,
-    password: Option<Zeroizing<String>>,
-    /// Whether its Secret has the pin already.
-    is_pinned: bool,
-    /// Whether a person has suspended it, and not this command.
-    is_suspended: bool,
-}
-
 impl Set {
     pub async fn run(self) -> Result<()> {
         let (signed, progress) = (file::complete(&self.policy)?, Progress::new());
@@ -102,32 +83,26 @@ impl Set {
         check_for(&signed, &group)?;
         self.check_applied(&cluster, &group, &signed).await?;
         let owners = signed.binding().owners;
-        let mut members = Vec::new();
-        let (chosen, others): (Vec<_>, Vec<_>) =
-            (local_members(&cluster, &group, &progress).await?.into_iter())
-                .partition(|(member, _)| self.member.is_empty() || self.member.contains(&member.name));
-        for name in &self.member {
-            ensure!(
-                chosen.iter().any(|(member, _)| member.name == *name),
-                "this cluster runs no member {name}"
-            );
-        }
+        let chosen = replacement::choose(&cluster, &group, &self.member, &progress).await?;
+        self.wrapping.check_serves(chosen.len())?;
         let mut left = Vec::new();
-        for (MemberSpec { name, .. }, local) in others {
-            let is_away = Mark::PINNING.has(&group, name);
-            ensure!(
-                !is_away,
-                "{name} is suspended while its key is being pinned: wait until its key holder has finished \
-                 this command"
-            );
+        for other in
+            group.spec.members.iter().filter(|other| chosen.iter().all(|(it, _)| it.name != other.name))
+        {
+            let Some(local) = &other.local else { continue };
             let found = member::find(&cluster, &local.key_secret_ref.name).await?;
-            left.extend(found.is_none_or(|found| found.owners != Some(owners)).then_some(name.as_str()));
+            left.extend(
+                found.is_none_or(|found| found.owners != Some(owners)).then_some(other.name.as_str()),
+            );
         }
-        for (member, local) in chosen {
-            members.push(self.prepare(&cluster, &group, (member, local), owners).await?);
+        let mut members = Vec::new();
+        for member in chosen {
+            let member =
+                Replacement::open(&cluster, &group, member, &self.backup, &self.passphrase, &self.wrapping);
+            members.push(self.prepare(member.await?, owners).await?);
         }
         // A member that an interrupted run left stopped comes first, so that two are never away.
-        members.sort_by_key(|member| (!Mark::PINNING.has(&group, &member.name), !member.is_pinned));
+        members.sort_by_key(|(member, secret)| (!member.was_interrupted(), secret.is_some()));
         show(&signed);
         for owner in &signed.owners().keys {
             eprintln!("owner {} has the key {}", owner.name, owner.public_key);
@@ -137,9 +112,9 @@ impl Set {
             &format!("Require the signatures of {threshold} of these owners for every policy change?"),
             self.yes,
         )?;
-        let names: Vec<String> = members.iter().map(|member| member.name.clone()).collect();
-        for member in members {
-            self.pin(&cluster, &group, member, &signed, &progress).await?;
+        let names = Vec::from_iter(members.iter().map(|(member, _)| member.name));
+        for (member, secret) in members {
+            self.pin(member, secret.as_ref(), &signed, &progress).await?;
         }
         let status = cluster.groups().get(&group.name_any()).await?.status.unwrap_or_default();
         let required = ConditionType::OwnersRequired.among(&status.conditions);
@@ -177,155 +152,71 @@ impl Set {
             "a different policy is applied to the group: first run kubectl apply -f {}",
             self.policy.display()
         );
-        let status = group.status.clone().unwrap_or_default();
-        for kind in [ConditionType::Valid, ConditionType::Synced] {
-            let found =
-                kind.among(&status.conditions).context("the operator has not reconciled the group yet")?;
-            ensure!(
-                found.status == "True",
-                "the operator would not be able to restart the members: {}",
-                found.message
-            );
-        }
-        Ok(())
+        replacement::check_operator(group)
     }
 
-    /// Finds every reason against a member before anything is changed.
-    async fn prepare(
+    /// Finds every reason against a member before anything is changed. Returns its new Secret if it needs one.
+    async fn prepare<'a>(
         &self,
-        cluster: &Cluster,
-        group: &SignerGroup,
-        (member, local): (&MemberSpec, &LocalMember),
+        member: Replacement<'a>,
         owners: Digest,
-    ) -> Result<Member> {
-        let (name, secret) = (member.name.clone(), secret_name(&group.name_any(), &member.name));
-        // Otherwise a Secret without the pin would stay in the namespace, and an editor could name it again.
-        ensure!(
-            local.key_secret_ref.name == secret,
-            "the keySecretRef of {name} must name the Secret {secret}"
-        );
-        let file = self.backup.join(format!("{secret}.yaml"));
-        let backup = Backup::read(&file).context(
-            "specify the directory of the key backups with --backup, or only your own member with --member. \
-             Keys from `igra-signer keygen` have no key backup, and must be pinned by hand",
-        )?;
-        ensure!(
-            (&backup.public_key, &backup.transport_id) == (&member.public_key, &member.transport_id),
-            "the keys in {} are not the keys of the member {name}",
-            file.display()
-        );
-        let secrets = member::open(&backup, &self.passphrase).with_context(|| file.display().to_string())?;
-        if let Some(old) = secrets.signing().owners().filter(|old| *old != owners) {
+    ) -> Result<(Replacement<'a>, Option<Secret>)> {
+        let name = member.name;
+        if let Some(old) = member.pin().filter(|old| *old != owners) {
             ensure!(
                 self.replace == Some(old),
                 "{name} is pinned to different owners from those of this policy. If enough of the current \
                  owners have told you to replace them, add --replace {old}"
             );
         }
-        let found = member::find(cluster, &secret).await?;
-        ensure!(
-            found.as_ref().is_none_or(|found| found.public_key.as_ref() == Some(&backup.public_key)),
-            "igra did not create the Secret {secret} from this key backup, and will not replace it"
-        );
-        let is_pinned = found.is_some_and(|found| found.owners == Some(owners));
-        let is_ours = Mark::PINNING.has(group, &name);
-        let is_suspended = group.spec.suspend || local.suspend && !is_ours;
-        let beside = PodExec::new(cluster, group, &name);
-        if !is_pinned && !is_ours && beside.is_ready().await? == Some(true) {
-            let knows_owners = beside.run(&["pin", "--help"]).await;
+        let member = member.pinned(owners);
+        if member.is_current() {
+            return Ok((member, None));
+        }
+        if !member.was_interrupted() && member.pod.is_ready().await? == Some(true) {
+            let knows_owners = member.pod.run(&["pin", "--help"]).await;
             knows_owners.with_context(|| {
                 format!("could not verify that the signer of {name} supports owners: has it been upgraded?")
             })?;
         }
-        let password = member::password(cluster, local).await?;
-        Ok(Member { name, secret, file, backup, secrets, password, is_pinned, is_suspended })
+        let secret = member.new_secret(&self.login).await?;
+        Ok((member, Some(secret)))
     }
 
     async fn pin(
         &self,
-        cluster: &Cluster,
-        group: &SignerGroup,
-        member: Member,
+        mut member: Replacement<'_>,
+        secret: Option<&Secret>,
         signed: &SignedPolicy,
         progress: &Progress,
     ) -> Result<()> {
-        let Member { name, secret, file, mut backup, mut secrets, password, is_pinned, is_suspended } =
-            member;
-        let (owners, beside) = (signed.binding().owners, PodExec::new(cluster, group, &name));
-        let suspension = Suspension::of(cluster, group, &name, Mark::PINNING);
-        if secrets.signing().owners() != Some(owners) {
-            secrets = secrets.pinned(owners);
-            let passphrase = self.passphrase.for_existing(&backup)?;
-            backup = backup.replace_keys(&secrets, passphrase.as_deref().map(String::as_str), &file)?;
+        let name = member.name;
+        let was_ready = member.pod.is_ready().await? == Some(true);
+        let others_pay = member.others_pay().await?;
+        if secret.is_some() && was_ready && !others_pay {
+            progress
+                .warn(format!("the group has no quorum without {name}, so payments pause while it restarts"));
+            confirm::ask("Continue?", self.yes)?;
         }
-        progress.done(format!("the key backup {} is pinned to the owners", file.display()));
-        let was_ready = beside.is_ready().await? == Some(true);
-        let is_ours = Mark::PINNING.has(group, &name);
-        let others_pay = pays_without(cluster, group, &name).await?;
-        // A machine keeps an immutable Secret for as long as any of its pods names it, also as a pull secret.
-        let unused = async || {
-            Ok(user_of(cluster, &secret)
-                .await?
-                .map(|pod| format!("the pod {pod}, which references the Secret {secret}, to stop")))
-        };
-        if !is_pinned {
-            if was_ready && !others_pay {
-                progress.warn(format!(
-                    "the group has no quorum without {name}, so payments pause while it restarts"
-                ));
-                confirm::ask("Continue?", self.yes)?;
-            }
-            if !is_suspended {
-                suspension.set(true).await?;
-            }
-            progress.wait(*self.timeout, unused).await?;
-            member::delete(cluster, &secret).await?;
-            member::create(
-                cluster,
-                &member::secret(&secret, &backup, &secrets, password.as_deref().map(String::as_str)),
-            )
-            .await?;
-        }
-        if !is_pinned || is_ours {
-            progress.wait(*self.timeout, unused).await?;
-        }
-        progress.done(format!("the key in the Secret {secret} is pinned to the owners"));
-        if is_suspended {
+        member.apply(secret, &self.passphrase, *self.timeout, progress).await?;
+        progress.done(format!("the key in the Secret {} is pinned to the owners", member.secret));
+        if member.is_suspended() {
             progress.warn(format!(
                 "{name} is suspended: when it runs again, confirm the policy with `igra policy confirm`"
             ));
             return Ok(());
         }
-        suspension.set(false).await?;
         let order =
             Order { signed, reason: "igra owners set", ends_delay: false, timeout: self.timeout.into() };
-        order.give(&beside, progress).await?;
+        order.give(&member.pod, progress).await?;
         // A member that is halted, or whose peers are down, does not get ready.
-        if !(was_ready || is_ours && others_pay) {
+        if !(was_ready || member.was_interrupted() && others_pay) {
             return Ok(());
         }
         progress
             .wait(*self.timeout, async || {
-                Ok((beside.is_ready().await? != Some(true)).then(|| format!("{name} to be ready")))
+                Ok((member.pod.is_ready().await? != Some(true)).then(|| format!("{name} to be ready")))
             })
             .await
     }
-}
-
-/// Whether a quorum is ready besides this member. Members in other clusters count as ready.
-async fn pays_without(cluster: &Cluster, group: &SignerGroup, member: &str) -> Result<bool> {
-    let mut ready = 0;
-    for other in group.spec.members.iter().filter(|other| other.name != member) {
-        let is_ready = other.local.is_none()
-            || PodExec::new(cluster, group, &other.name).is_ready().await? == Some(true);
-        ready += u8::from(is_ready);
-    }
-    Ok(group_of(&group.spec).is_some_and(|wallet| ready >= wallet.quorum().get()))
-}
-
-/// The name of a pod that names this Secret in any field.
-async fn user_of(cluster: &Cluster, secret: &str) -> Result<Option<String>> {
-    let pods = cluster.api::<Pod>().list(&ListParams::default()).await.context("could not list the pods")?;
-    let quoted = json!(secret).to_string();
-    Ok(pods.iter().find(|pod| json!(pod.spec).to_string().contains(&quoted)).map(Pod::name_any))
 }

@@ -22,7 +22,7 @@ use crate::{
     backup::Place,
     cluster::{Cluster, ClusterFlags, GroupName, Mark},
     connect::PodExec,
-    keys::Passphrase,
+    keys::{Passphrase, Wrapping},
     policy::confirmation::QUESTION,
     terminal::{Output, Progress, confirm, now},
 };
@@ -55,6 +55,8 @@ pub struct Recover {
     config: Option<PathBuf>,
     #[command(flatten)]
     passphrase: Passphrase,
+    #[command(flatten)]
+    wrapping: Wrapping,
     /// A GroupPolicy that is newer than the one in the backup
     #[arg(long, value_name = "FILE")]
     policy: Option<PathBuf>,
@@ -98,7 +100,8 @@ impl Recover {
             "--await-policy needs a policy that owners have signed"
         );
         drop(progress);
-        let restored = keys.open(&cluster, &plan.group, owners, &self.passphrase).await?;
+        let restored = keys.open(&cluster, &plan.group, owners, &self.passphrase, &self.wrapping).await?;
+        plan.declare_vault(&restored.vault)?;
         check_quorum(&plan.group, &restored.members)?;
         self.check_policy(&cluster, &plan, &restored.members).await?;
         let needed = needed_but_suspended(&plan, &restored.members)?;
@@ -162,10 +165,14 @@ Next:
                 );
             }
             Output::Text => {
-                println!(
-                    "\nThe group {name} is recovered.\n\nNext:\n- Schedule backups again: see igra backup \
-                     --help."
-                );
+                let spec = &plan.group.spec;
+                println!("\nThe group {name} is recovered.\n\nNext:");
+                if spec.backup.is_none() {
+                    println!("- Schedule backups again: see igra backup --help.");
+                }
+                if spec.backup.is_some() || spec.relayer.is_some() || spec.forwarder.is_some() {
+                    println!("- Create the Secrets that the group's backup, relayer or forwarder needs, with new API tokens.");
+                }
                 println!("- Resend open requests with the same ids.");
                 if has_new_tokens {
                     println!(

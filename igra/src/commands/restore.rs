@@ -4,13 +4,14 @@ use std::path::PathBuf;
 
 use anyhow::{Context, Result, ensure};
 use clap::Args;
-use igra_crds::convert::signed_policy;
-use igra_group::Digest;
 use igra_keys::{Backup, read_new_password};
 
 use crate::{
-    cluster::{Cluster, ClusterFlags},
-    keys::{Passphrase, member, secret_name},
+    cluster::ClusterFlags,
+    keys::{
+        Passphrase, Wrapping, member, secret_name,
+        vault::{self, Names},
+    },
     terminal::Progress,
 };
 
@@ -29,7 +30,7 @@ pub struct Restore {
     /// Fail unless the key backup belongs to this group
     #[arg(long, value_name = "NAME")]
     group: Option<String>,
-    /// Print the Secret, which exposes the keys, instead of creating it in the cluster
+    /// Print the Secret, which exposes the keys unless they are wrapped, instead of creating it in the cluster
     #[arg(long)]
     print: bool,
     /// Encrypt the signing key in the Secret with the password in this file, for `keyPasswordSecretRef`
@@ -37,6 +38,8 @@ pub struct Restore {
     encrypt_with: Option<PathBuf>,
     #[command(flatten)]
     passphrase: Passphrase,
+    #[command(flatten)]
+    wrapping: Wrapping,
     #[command(flatten)]
     target: ClusterFlags,
 }
@@ -53,8 +56,12 @@ impl Restore {
             member::open(&backup, &self.passphrase).with_context(|| self.backup.display().to_string())?;
         let name = secret_name(&backup.group, &backup.member);
         let password = self.encrypt_with.as_deref().map(read_new_password).transpose()?;
-        let secret = member::secret(&name, &backup, &secrets, password.as_deref().map(String::as_str));
+        let password = password.as_deref().map(String::as_str);
+        let namespace = self.target.namespace.as_ref().unwrap_or(&backup.group);
+        let names = Names { namespace, group: &backup.group, member: &backup.member };
         if self.print {
+            let vault = self.wrapping.choose(names, backup.wrapped)?;
+            let secret = member::secret(&name, &backup, &secrets, password, vault.as_ref()).await?;
             print!("{}", serde_yaml::to_string(&secret)?);
             return Ok(());
         }
@@ -74,25 +81,25 @@ impl Restore {
                 "the Secret {name} already exists and is never replaced: to encrypt its key, delete the \
                  Secret first"
             );
+            found.check_wrapping(&self.wrapping, names)?;
             Progress::new().done(format!("the Secret {name} already has these keys"));
             return Ok(());
         }
         ensure!(
-            owners_of(&cluster, &backup.group).await?.is_none_or(|named| pin == Some(named)),
+            member::owners_of(&cluster, &backup.group).await?.is_none_or(|named| pin == Some(named)),
             "the group's policy is signed, and this key is not pinned to its owners. Use the newer key \
              backup, or pin this one with `igra owners set`"
         );
+        let local = member::declared(&cluster, names).await?;
+        let vault =
+            self.wrapping.choose(names, backup.wrapped || local.iter().any(|it| it.vault.is_some()))?;
+        let secret = member::secret(&name, &backup, &secrets, password, vault.as_ref()).await?;
         member::create(&cluster, &secret).await?;
+        if vault.is_some() && local.is_some_and(|local| !vault::is_declared(&local, vault.as_ref())) {
+            Progress::new()
+                .warn("the member's `local.vault` differs from --vault: `igra keys wrap` updates it");
+        }
         Progress::new().done(format!("Secret {name} in namespace {}; {owners}", cluster.namespace));
         Ok(())
     }
-}
-
-/// The owners that signed the group's policy. After the loss of a cluster, the policy may be there before its group.
-async fn owners_of(cluster: &Cluster, group: &str) -> Result<Option<Digest>> {
-    let name =
-        cluster.groups().get_opt(group).await?.map_or(group.to_owned(), |group| group.spec.policy_ref.name);
-    let signed =
-        cluster.policies().get_opt(&name).await?.and_then(|policy| signed_policy(&policy.spec)?.ok());
-    Ok(signed.map(|signed| signed.binding().owners))
 }

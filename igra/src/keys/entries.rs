@@ -38,7 +38,10 @@ pub async fn named(
     // With a wrong folder, some members would get new keys beside the old ones of others.
     let mut earlier = None;
     for name in names {
-        if let State::Complete(backup) = places.check(name).await? {
+        let state = places.check(name).await?;
+        // After an interrupted run with --vault, the remaining members must not get unwrapped keys.
+        if let State::Complete(backup) | State::OnlyBackup(backup) = state {
+            places.wrapping.check_is_decided(name, backup.wrapped)?;
             earlier = earlier.or(backup.wallet);
         }
     }
@@ -162,6 +165,7 @@ async fn locate(entries: Vec<Entry>, places: &KeyPlaces<'_>) -> Result<Vec<Joine
                     entry.name
                 );
                 places.check_pin(&entry.name, secret.owners)?;
+                secret.check_wrapping(places.wrapping, places.names(&entry.name))?;
                 KeysAre::Here
             }
             Ok(None) if entry.addresses.is_empty() => KeysAre::Missing,

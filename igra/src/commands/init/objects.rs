@@ -10,7 +10,7 @@ use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
 use super::{FIRST_DAY_KAS, FIRST_MAX_KAS, Init};
-use crate::keys::{Credentials, Joined, KeysAre, entries, secret_name};
+use crate::keys::{Credentials, Joined, KeysAre, entries, secret_name, vault::Names};
 
 impl Init {
     pub(super) fn tokens_name(&self) -> String {
@@ -45,7 +45,7 @@ impl Init {
             });
             if *keys == KeysAre::InAnotherCluster {
                 member["remote"] = json!({"addresses": entry.addresses});
-                return member;
+                return Ok(member);
             }
             let secret = secret_name(&self.name, &entry.name);
             member["local"] = json!({"keySecretRef": {"name": secret}, "suspend": *keys == KeysAre::Missing});
@@ -53,12 +53,14 @@ impl Init {
                 let address = entry.addresses.first().and_then(|text| text.parse::<HostPort>().ok());
                 member["local"]["expose"] = json!({"nodePort": address.map(|address| address.port())});
             }
-            member
+            let names = Names { namespace: &self.namespace, group: &self.name, member: &entry.name };
+            member["local"]["vault"] = json!(self.wrapping.choose(names, false)?);
+            Ok(member)
         };
         let mut spec = json!({
             "network": self.network(),
             "threshold": self.threshold,
-            "members": members.iter().map(member).collect::<Vec<_>>(),
+            "members": members.iter().map(member).collect::<Result<Vec<_>>>()?,
             "policyRef": {"name": self.name},
             "kaspaNode": {"endpoints": self.node},
             "storage": {"size": self.storage, "accessMode": self.access_mode},

@@ -78,6 +78,7 @@ impl Predecessor {
             "quorum": old.quorum.filter(fits),
             "members": members,
             "policyRef": new["policyRef"],
+            "api": {"inheritServices": Vec::from_iter(old.api.inherit_services.iter().chain(&self.group.metadata.name))},
             "predecessor": {
                 "signatureScheme": old.signature_scheme,
                 "threshold": old.threshold,
@@ -91,6 +92,10 @@ impl Predecessor {
         }
         if !new["gossip"].is_null() {
             changes["gossip"] = new["gossip"].clone();
+        }
+        // These URLs lead to members of the old group.
+        for companion in ["relayer", "forwarder"].into_iter().filter(|field| spec[field].is_object()) {
+            changes[companion] = json!({"remoteUrls": null});
         }
         json_patch::merge(&mut spec, &changes);
         spec

@@ -1,16 +1,21 @@
 //! Finds the backups of a lost group's keys, and checks that they fit the group and its policy.
 
-use std::path::{Path, PathBuf};
+use std::{
+    collections::BTreeMap,
+    path::{Path, PathBuf},
+};
 
 use anyhow::{Context, Result, ensure};
+use igra_config::VaultSettings;
 use igra_crds::SignerGroup;
 use igra_group::{Digest, Group, TransportId};
 use igra_keys::Backup;
 use k8s_openapi::api::core::v1::Secret;
+use kube::ResourceExt;
 
 use crate::{
     cluster::Cluster,
-    keys::{Passphrase, member},
+    keys::{Passphrase, Wrapping, member, vault::Names},
     policy::group_file,
 };
 
@@ -27,6 +32,8 @@ pub struct KeyBackups {
 pub struct Restored {
     pub members: Vec<String>,
     pub secrets: Vec<Secret>,
+    /// The `local.vault` that the flags ask for, by member.
+    pub vault: BTreeMap<String, Option<VaultSettings>>,
 }
 
 impl KeyBackups {
@@ -92,10 +99,12 @@ impl KeyBackups {
         group: &SignerGroup,
         owners: Option<Digest>,
         passphrase: &Passphrase,
+        wrapping: &Wrapping,
     ) -> Result<Restored> {
-        let mut restored = Restored::default();
+        let (mut restored, group_name) = (Restored::default(), group.name_any());
         for (member, local) in group.spec.members.iter().filter_map(|it| Some((it, it.local.as_ref()?))) {
             let (name, secret) = (&member.name, &local.key_secret_ref.name);
+            let names = Names { namespace: &cluster.namespace, group: &group_name, member: name };
             let pin = match (
                 member::find(cluster, secret).await?,
                 self.backups.iter().find(|it| it.member == *name),
@@ -107,6 +116,10 @@ impl KeyBackups {
                         fits,
                         "the Secret {secret} already exists, but its keys are not the keys of {name}"
                     );
+                    if found.public_key.is_some() {
+                        found.check_wrapping(wrapping, names)?;
+                        wrapping.check_is_decided(name, found.vault.is_some() && local.vault.is_none())?;
+                    }
                     // The Secret of another program does not show its owners. The signer checks them at its start.
                     found.public_key.map_or(owners, |_| found.owners)
                 }
@@ -117,16 +130,15 @@ impl KeyBackups {
                             == (&member.public_key, &member.transport_id),
                         "{shown} does not match that member's keys in the SignerGroup"
                     );
+                    let vault = wrapping.choose(names, backup.wrapped || local.vault.is_some())?;
                     let opened = member::open(backup, passphrase).context(shown)?;
                     let password = member::password(cluster, local).await;
                     let password = password
                         .with_context(|| format!("first create the Secret with a password for {name}"))?;
-                    restored.secrets.push(member::secret(
-                        secret,
-                        backup,
-                        &opened,
-                        password.as_deref().map(String::as_str),
-                    ));
+                    let password = password.as_deref().map(String::as_str);
+                    restored
+                        .secrets
+                        .push(member::secret(secret, backup, &opened, password, vault.as_ref()).await?);
                     opened.signing().owners()
                 }
             };
@@ -136,7 +148,11 @@ impl KeyBackups {
                  pass the newest policy with --policy"
             );
             restored.members.push(name.clone());
+            if wrapping.vault.is_some() || wrapping.without_vault {
+                restored.vault.insert(name.clone(), wrapping.choose(names, false)?);
+            }
         }
+        wrapping.check_serves(restored.members.len())?;
         ensure!(
             !restored.members.is_empty(),
             "neither {} nor the Secrets in namespace {} have the keys of a member of this backup",

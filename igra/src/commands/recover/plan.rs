@@ -1,9 +1,9 @@
 //! Decides what a recovery makes, from a backup and the arguments. Nothing here changes the cluster.
 
-use std::path::Path;
+use std::{collections::BTreeMap, path::Path};
 
 use anyhow::{Context, Result, anyhow, bail, ensure};
-use igra_config::{PolicyFile, SignedPolicy, text::plural};
+use igra_config::{PolicyFile, SignedPolicy, VaultSettings, text::plural};
 use igra_crds::{
     GroupPolicy, SignerGroup, SignerGroupSpec,
     convert::{group_of, local_nodes, rules_as_signed, signed_policy},
@@ -15,6 +15,7 @@ use super::keys::KeyBackups;
 use crate::{
     backup::{Damaged, Place, Saved, saved},
     cluster::{Cluster, Mark, as_applied},
+    keys::vault,
     policy::{Document, check_for, confirmation::show, describe, unknown_field},
     terminal::{lines_as_text, time},
 };
@@ -106,6 +107,28 @@ impl Plan {
             check_for(signed, &group).context("pass the owners' newest policy with --policy")?;
         }
         Ok(Self { saved, made_by, group, signed, rules, new_group, new_policy })
+    }
+
+    /// Gives the members of a new group the `local.vault` that fits their Secrets. An existing group must have it.
+    pub fn declare_vault(&mut self, wanted: &BTreeMap<String, Option<VaultSettings>>) -> Result<()> {
+        for (at, member) in self.group.spec.members.iter().enumerate() {
+            let Some((local, settings)) = member.local.as_ref().zip(wanted.get(&member.name)) else {
+                continue;
+            };
+            match &mut self.new_group {
+                Some(group) => {
+                    json_patch::merge(&mut group["spec"]["members"][at]["local"], &json!({"vault": settings}))
+                }
+                // Unwrapped keys start with any settings.
+                None => ensure!(
+                    settings.is_none() || vault::is_declared(local, settings.as_ref()),
+                    "the group already exists, and `local.vault` of {} differs from --vault. First set it to {}",
+                    member.name,
+                    json!(settings)
+                ),
+            }
+        }
+        Ok(())
     }
 
     /// Also starts these members, which a person had suspended before the backup.
@@ -246,6 +269,27 @@ mod tests {
 
         let error = rules_of(&policy).unwrap_err().to_string();
         assert!(error.contains("the owners signed other rules") && error.contains("--policy"), "{error}");
+    }
+
+    #[tokio::test]
+    async fn vault_is_declared_in_a_new_group_and_must_match_in_an_existing_one() {
+        let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../releases/backup-1");
+        let keys = KeyBackups::find(folder.as_ref(), "till").unwrap();
+        let (saved, made_by) = choose(&Place::open(folder, "till").unwrap(), None, &keys).await.unwrap();
+        let rules = rules_of(&serde_json::from_value(saved.policy.clone()).unwrap()).unwrap();
+        let (group, new_group) =
+            (serde_json::from_value(saved.group.clone()).unwrap(), Some(saved.group.clone()));
+        let mut plan = Plan { saved, made_by, group, signed: None, rules, new_group, new_policy: None };
+        let settings = VaultSettings::new("https://127.0.0.1", "ca", "role", "key");
+        let [with, without] =
+            [Some(settings.clone()), None].map(|it| BTreeMap::from([("beta".to_owned(), it)]));
+
+        plan.declare_vault(&with).unwrap();
+        assert_eq!(json!(plan.new_group)["spec"]["members"][1]["local"]["vault"], json!(settings));
+        plan.declare_vault(&without).unwrap();
+        assert_eq!(plan.new_group.take().unwrap(), plan.saved.group);
+
+        assert!(plan.declare_vault(&with).is_err() && plan.declare_vault(&without).is_ok());
     }
 
     #[tokio::test]
