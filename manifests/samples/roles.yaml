@@ -43,6 +43,26 @@ rules:
 - apiGroups: [""]
   resources: [pods/exec]
   verbs: [get, create]
+# To test a member's Vault login before its keys are wrapped.
+- apiGroups: [""]
+  resources: [serviceaccounts/token]
+  verbs: [create]
+---
+# Creates a group from its members' entries. It reads Secrets, but cannot decrypt keys that Vault has wrapped.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: igra-creator
+rules:
+- apiGroups: [igra.dev]
+  resources: [signergroups, grouppolicies]
+  verbs: [get, list, create]
+- apiGroups: [""]
+  resources: [secrets]
+  verbs: [get, create]
+- apiGroups: [""]
+  resources: [pods]
+  verbs: [get]
 ---
 # Create one such Role for each person who holds a member's keys. It cannot read the other members' keys.
 apiVersion: rbac.authorization.k8s.io/v1
