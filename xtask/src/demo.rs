@@ -136,6 +136,8 @@ impl Demo {
             earlier: None,
             prometheus_operator: None,
             s3_server: None,
+            vault: None,
+            service_account_key: None,
         };
         say(format!(
             "pods must reach this machine at {} (use --host-ip to set another address)",
@@ -165,6 +167,8 @@ impl Demo {
             earlier: None,
             prometheus_operator: None,
             s3_server: None,
+            vault: None,
+            service_account_key: None,
         };
         scenarios::run(places, &tools, &stage, &self.arguments())
     }

@@ -26,9 +26,18 @@ const TWO_CLUSTERS: &str = "members in two clusters pay together";
 /// The name of the one that needs the Prometheus operator.
 const MONITORS: &str = "the Prometheus operator accepts the monitors";
 
+/// The name of the one that needs the origin chain of `testing/scripts`.
+const COMPANIONS: &str = "the production sample runs its companions";
+
+const LIFECYCLE: &str = "the lifecycle of a production group";
+
+/// The names of those that need Vault.
+const WITH_VAULT: [&str; 3] = [LIFECYCLE, COMPANIONS, "a paying group is wrapped by Vault"];
+
 /// The names of those that need an S3 server.
-const WITH_S3: [&str; 4] = [
-    "the lifecycle of a production group",
+const WITH_S3: [&str; 5] = [
+    LIFECYCLE,
+    COMPANIONS,
     "a lost group is recovered",
     "plain manifests and a locked bucket",
     "a million payments are saved and given back",
@@ -66,6 +75,9 @@ pub struct Stage {
     pub earlier: Option<Earlier>,
     pub prometheus_operator: Option<PathBuf>,
     pub s3_server: Option<PathBuf>,
+    pub vault: Option<PathBuf>,
+    /// The public key with which Vault verifies the cluster's tokens.
+    pub service_account_key: Option<PathBuf>,
 }
 
 impl Stage {
@@ -90,6 +102,8 @@ impl Stage {
             earlier: None,
             prometheus_operator: None,
             s3_server: None,
+            vault: None,
+            service_account_key: Some(cluster.service_account_key()),
         })
     }
 
@@ -104,9 +118,13 @@ pub fn run_on_new_cluster(places: &Places, tools: &Tools, e2e: &E2e) -> Result<(
     let prometheus_operator =
         runs(MONITORS).then(|| setup::provide_prometheus_operator(places)).transpose()?;
     let s3_server = WITH_S3.into_iter().any(runs).then(|| setup::provide_s3_server(places)).transpose()?;
+    let vault = WITH_VAULT.into_iter().any(runs).then(|| setup::provide_vault(places)).transpose()?;
+    if runs(COMPANIONS) {
+        setup::provide_scripts(places)?;
+    }
     let images = images::make(places)?;
     let cluster = Cluster::up(places, tools, "test")?;
-    let mut stage = Stage { prometheus_operator, s3_server, ..Stage::on(&cluster, &images)? };
+    let mut stage = Stage { prometheus_operator, s3_server, vault, ..Stage::on(&cluster, &images)? };
     let second = runs(TWO_CLUSTERS).then(|| Cluster::up(places, tools, "second")).transpose()?;
     if let Some(second) = &second {
         cluster.connect(second)?;
@@ -162,12 +180,16 @@ fn program(places: &Places, tools: &Tools, stage: &Stage, arguments: &[&str]) ->
         .env("IGRA_BIN", workspace::built(places, "igra")?)
         .env("IGRA_DEVNET_BIN", workspace::built(places, "igra-devnet")?)
         .env("IGRA_PROMETHEUS", setup::PROMETHEUS.folder(places).join("prometheus"))
+        .env("IGRA_SCRIPTS", setup::scripts_folder(places))
+        .env("PATH", setup::path_with_node(places))
         .env("IGRA_HOST_IP", &stage.host_address)
         .env("IGRA_FAILURE_FILE", stage.failure_file())
         .env("IGRA_RUN_DIR", &stage.folder);
     program.envs(stage.second_kubeconfig.iter().map(|file| ("IGRA_SECOND_KUBECONFIG", file)));
     program.envs(stage.prometheus_operator.iter().map(|folder| ("IGRA_PROMETHEUS_OPERATOR", folder)));
     program.envs(stage.s3_server.iter().map(|program| ("IGRA_SEAWEEDFS", program)));
+    program.envs(stage.vault.iter().map(|program| ("IGRA_VAULT_BIN", program)));
+    program.envs(stage.service_account_key.iter().map(|file| ("IGRA_SERVICE_ACCOUNT_KEY", file)));
     if let Some(Earlier { chart, images }) = &stage.earlier {
         program
             .env("IGRA_EARLIER_CHART", chart)

@@ -4,3 +4,4 @@ pub mod examples;
 pub mod imports;
 pub mod memory;
 pub mod schema;
+pub mod vault;

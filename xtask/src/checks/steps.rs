@@ -175,6 +175,9 @@ fn cargo_test(bench: &Bench, name: &str, chosen: &[&str]) -> Result<Report> {
     // Tests against an API server find its programs by this variable. This is the convention of envtest.
     tests.envs(bench.tools.map(|tools| ("KUBEBUILDER_ASSETS", &tools.kubernetes)));
     tests.env("PATH", setup::path_with_node(bench.places));
+    if bench.all {
+        tests.env("IGRA_VAULT_BIN", setup::provide_vault(bench.places)?);
+    }
     // These tests need no root, so they always run.
     tests.env_remove("IGRA_WITHOUT_CLUSTER");
     cargo_output(bench, name, &mut tests)?;

@@ -72,6 +72,11 @@ impl Cluster {
         self.plan.kubeconfig()
     }
 
+    /// The public key that verifies its service account tokens.
+    pub fn service_account_key(&self) -> PathBuf {
+        self.plan.at("keys/service-account.pub")
+    }
+
     /// The address at which pods reach programs on this machine.
     pub fn host_address(&self) -> String {
         self.plan.host_address()

@@ -6,7 +6,7 @@ use super::{control_plane::kubectl, plan::Plan};
 use crate::{places, programs::feed, setup::Tools};
 
 /// This is enough for all scenarios in one run. A volume is not used a second time.
-const COUNT: u32 = 96;
+const COUNT: u32 = 128;
 
 /// Creates the default storage class and its volumes.
 pub fn create(plan: &Plan, tools: &Tools) -> Result<()> {

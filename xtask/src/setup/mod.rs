@@ -13,6 +13,7 @@ mod rust_tools;
 mod scripts;
 mod seaweedfs;
 mod servers;
+mod vault;
 
 use std::{
     fs::{self, File},
@@ -204,6 +205,15 @@ pub fn provide_prometheus_operator(places: &Places) -> Result<PathBuf> {
 pub fn provide_s3_server(places: &Places) -> Result<PathBuf> {
     let _lock = lock(places)?;
     seaweedfs::provide(places)
+}
+
+/// Installs Vault. Returns its program.
+///
+/// # Errors
+/// This machine cannot use conda-forge.
+pub fn provide_vault(places: &Places) -> Result<PathBuf> {
+    let _lock = lock(places)?;
+    vault::provide(places)
 }
 
 /// Installs the packages of `testing/scripts`.
