@@ -1,7 +1,8 @@
 //! Tests that the key files and backups of each release give the same keys today.
 
-use igra_config::{Config, PolicyFile, SignedPolicy};
+use igra_config::{Config, PolicyFile, SignedPolicy, VaultSettings};
 use igra_keys::{Backup, Entry, MemberSecrets, Secret, SigningKey, read_password};
+use igra_test_kit::vault::Vault;
 
 use crate::frozen;
 
@@ -67,4 +68,37 @@ fn a_pinned_key_accepts_the_policy_that_its_owners_signed() {
         assert_eq!(policy.signed_by(), ["bo", "cy"]);
         assert_eq!(policy.rules(&file).unwrap(), PolicyFile::load(&config.policy_file).unwrap());
     }
+}
+
+#[test]
+fn the_backup_of_a_wrapped_member_opens_without_vault_and_can_lose_its_mark() {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("backup.yaml");
+    std::fs::copy(frozen::today("releases/wrapped-1/treasury-plain.yaml"), &file).unwrap();
+    let mut backup = Backup::read(&file).unwrap();
+    assert!(backup.wrapped && backup.open(None).is_ok());
+
+    backup.set_wrapped(false, &file).unwrap();
+
+    // Earlier releases refuse a field that they do not know.
+    assert!(!frozen::text(&file).contains("wrapped:") && Backup::read(&file).unwrap().open(None).is_ok());
+}
+
+#[test]
+#[ignore = "needs Vault; cargo xtask test --all runs it"]
+fn a_wrapped_key_file_unwraps_with_its_transit_key() {
+    let (vault, files) = (Vault::start().unwrap(), frozen::today("releases/wrapped-1"));
+    let settings: VaultSettings = serde_json::from_value(vault.settings("alpha")).unwrap();
+    vault.post("transit/restore/alpha", frozen::value(&files.join("transit-key.json"))).unwrap();
+    vault.add_member("alpha", "alpha", &settings.audience()).unwrap();
+    let token = tempfile::NamedTempFile::new().unwrap();
+    std::fs::write(&token, vault.jwt("alpha", &settings.audience()).unwrap()).unwrap();
+    let mut keys = Config::load(frozen::today("releases/ba67056f/member/config.yaml")).unwrap().keys;
+    keys.signing_key_file = files.join("signing.key");
+    (keys.vault, keys.vault_token_file) = (Some(settings), Some(token.path().to_owned()));
+
+    let key = SigningKey::load(&keys).unwrap();
+
+    let plain = SigningKey::read(&frozen::today("releases/ba67056f/owners/signing.key")).unwrap();
+    assert_eq!((key.public_key(), key.owners()), (plain.public_key(), plain.owners()));
 }

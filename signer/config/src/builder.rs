@@ -133,6 +133,8 @@ impl GroupConfig {
                 signing_key_file: key_dir.join(KeysConfig::SIGNING_KEY),
                 transport_key_file: key_dir.join(KeysConfig::TRANSPORT_KEY),
                 password_file: None,
+                vault: None,
+                vault_token_file: None,
             },
             kaspa_node: KaspaNodeConfig { endpoints: vec![kaspa_node.into()] },
             gossip: GossipConfig::default(),

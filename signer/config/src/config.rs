@@ -6,7 +6,7 @@ use std::{net::SocketAddr, num::NonZeroU32, path::PathBuf};
 use igra_group::{Depths, Group, GroupError, Network, SignatureScheme, Sompi, TransportId};
 use serde::{Deserialize, Serialize};
 
-use crate::{Cidr, HostPort, defaults};
+use crate::{Cidr, HostPort, VaultSettings, defaults};
 
 /// A signer's configuration. [`Config::load`] checks it; a program that fills it in by hand calls [`Config::check`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -133,6 +133,12 @@ pub struct KeysConfig {
     /// The file with the password, if the signing key is encrypted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub password_file: Option<PathBuf>,
+    /// The Vault that unwraps the key files. A file that is not wrapped is read as it is.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub vault: Option<VaultSettings>,
+    /// The file with the JWT for the login to Vault. If absent, it is [`defaults::VAULT_TOKEN_FILE`].
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub vault_token_file: Option<PathBuf>,
 }
 
 /// The Kaspa node that this signer asks, and to which it submits transactions.

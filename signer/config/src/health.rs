@@ -3,6 +3,8 @@
 
 use std::fmt;
 
+/// The only check while a starting signer waits for Vault to unwrap its keys. It fails.
+pub const KEYS: &str = "keys";
 /// The check of the Kaspa node.
 pub const KASPA_NODE: &str = "kaspa-node";
 /// A detail of that check: the group's coins.

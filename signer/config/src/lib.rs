@@ -49,6 +49,7 @@ mod load;
 mod policy;
 pub mod text;
 mod tokens;
+mod vault;
 
 pub use crate::policy::bridge::MAX_VALIDATORS;
 pub use builder::{GroupConfig, GroupConfigBuilder};
@@ -72,3 +73,4 @@ pub use policy::{
     source::{ApiSource, SourceKind, SourceRule},
 };
 pub use tokens::{Role, TokenEntry, TokenHash, TokenHashError, TokensFile};
+pub use vault::VaultSettings;

@@ -116,6 +116,7 @@ fn resolve_paths(config: &mut Config, file: &Path) {
         config.audit.dir.as_mut(),
         config.log_settings_file.as_mut(),
         config.keys.password_file.as_mut(),
+        config.keys.vault_token_file.as_mut(),
         config.events.as_mut().map(|events| &mut events.folder),
     ];
     let tls = config.api.tls.iter_mut().flat_map(|tls| [&mut tls.certificate_file, &mut tls.key_file]);
@@ -172,6 +173,9 @@ impl Config {
                 "members",
                 format!("member {} has no addresses: only this signer's own member may have none", peer.name),
             );
+        }
+        if let Some(Err(problem)) = self.keys.vault.as_ref().map(|vault| vault.check()) {
+            return fail(&format!("keys.vault.{}", problem.key), problem.what);
         }
         if self.kaspa_node.endpoints.is_empty() {
             return fail("kaspaNode.endpoints", "at least one is needed".to_owned());

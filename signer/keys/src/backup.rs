@@ -35,6 +35,10 @@ pub struct Backup {
     /// Set if the key comes from a kaspawallet multisig.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kaspawallet: Option<Seat>,
+    /// Whether the member's Secret is wrapped by Vault, so that nobody restores it in clear by accident. The keys in
+    /// this file never need Vault.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub wrapped: bool,
     keys: Kept,
 }
 
@@ -166,6 +170,7 @@ impl Backup {
             transport_id: secrets.transport_id().to_string(),
             wallet: None,
             kaspawallet: None,
+            wrapped: false,
             keys: Kept::of(secrets, passphrase),
         })
     }
@@ -236,10 +241,25 @@ impl Backup {
         let changed = Self { keys: Kept::of(secrets, passphrase), ..self };
         // The old file may be the only copy of the keys.
         changed.open(passphrase)?;
-        changed.replace(
-            &fs::canonicalize(file).map_err(|source| BackupError::Write { file: file.to_owned(), source })?,
-        )?;
+        changed.replace_target(file)?;
         Ok(changed)
+    }
+
+    /// Records in the file from which this backup was read whether the member's Secret is wrapped. The file is whole at
+    /// every moment.
+    pub fn set_wrapped(&mut self, wrapped: bool, file: &Path) -> Result<(), BackupError> {
+        if self.wrapped == wrapped {
+            return Ok(());
+        }
+        self.wrapped = wrapped;
+        self.replace_target(file).inspect_err(|_| self.wrapped = !wrapped)
+    }
+
+    /// Follows a link.
+    fn replace_target(&self, file: &Path) -> Result<(), BackupError> {
+        self.replace(
+            &fs::canonicalize(file).map_err(|source| BackupError::Write { file: file.to_owned(), source })?,
+        )
     }
 
     fn replace(&self, file: &Path) -> Result<(), BackupError> {

@@ -4,6 +4,8 @@ use std::{io, path::PathBuf};
 
 use igra_group::Network;
 
+use crate::VaultError;
+
 /// An error in a key or its file.
 #[derive(Debug, thiserror::Error)]
 pub enum KeyError {
@@ -79,6 +81,18 @@ pub enum KeyError {
     /// This PEM file has another kind of key, or an encrypted one.
     #[error("{} is not an unencrypted Ed25519 private key, such as `openssl genpkey -algorithm ed25519` creates", .0.display())]
     Pem(PathBuf),
+    /// This key file is wrapped by Vault, and the caller has no Vault settings.
+    #[error("the key file {} is wrapped by Vault: set keys.vault, or local.vault in a SignerGroup, or restore the \
+         key from its backup", .0.display())]
+    Wrapped(PathBuf),
+    /// Vault did not unwrap a key file. A later attempt may succeed.
+    #[error("could not unwrap the key file {}", file.display())]
+    Unwrap {
+        /// The path of the key file.
+        file: PathBuf,
+        /// The reason.
+        source: VaultError,
+    },
 }
 
 /// The file holds a valid key, but not this member's.

@@ -15,9 +15,11 @@ mod protect;
 mod seal;
 mod secret;
 mod signing;
+mod source;
 #[doc(hidden)]
 pub mod test_keys;
 mod token;
+mod transit;
 mod transport;
 
 pub use approver::ApproverKey;
@@ -30,4 +32,5 @@ pub use seal::BackupSeal;
 pub use secret::Secret;
 pub use signing::SigningKey;
 pub use token::new_token;
+pub use transit::{Transit, VaultError, is_wrapped};
 pub use transport::TransportKey;

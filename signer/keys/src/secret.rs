@@ -2,7 +2,7 @@
 
 use std::{
     fs::{self, File, OpenOptions},
-    io::{ErrorKind, Read, Write},
+    io::{ErrorKind, Write},
     os::unix::fs::{MetadataExt, OpenOptionsExt, PermissionsExt, chown},
     path::Path,
     time::SystemTime,
@@ -16,6 +16,8 @@ use zeroize::Zeroizing;
 use crate::{
     KeyError,
     encryption::{EncryptedSecret, LANES},
+    is_wrapped,
+    source::{KeySource, file::Files},
 };
 
 /// 32 bytes that are wiped when dropped. A key file holds them as 64 digits of hex. More lines may say when the key
@@ -96,16 +98,19 @@ impl Secret {
 
     /// The same for a file that is encrypted if there is a password.
     pub fn read_with(file: &Path, password: Option<&str>) -> Result<Self, KeyError> {
-        let failed = |source| KeyError::Read { file: file.to_owned(), source };
-        let mut opened = File::open(file).map_err(failed)?;
-        let mode = opened.metadata().map_err(failed)?.permissions().mode();
-        if mode & 0o004 != 0 {
-            tracing::warn!(file = %file.display(), mode = format!("{:o}", mode & 0o777), "everyone may read this key file");
+        Self::load(&Files, file, password)
+    }
+
+    pub(crate) fn load(
+        source: &dyn KeySource,
+        file: &Path,
+        password: Option<&str>,
+    ) -> Result<Self, KeyError> {
+        let text = source.text(file)?;
+        let (text, file) = (text.as_slice(), || file.to_owned());
+        if is_wrapped(text) {
+            return Err(KeyError::Wrapped(file()));
         }
-        // A buffer of fixed size never moves, so no copy of its content is left behind unwiped.
-        let mut text = Zeroizing::new([0; LONGEST]);
-        let length = fill(&mut opened, text.as_mut()).map_err(failed)?;
-        let (text, file) = (&text[..length], || file.to_owned());
         let encrypted: Option<EncryptedSecret> =
             text.starts_with(b"{").then(|| serde_json::from_slice(text).ok()).flatten();
         let secret = match (encrypted, password) {
@@ -204,18 +209,6 @@ impl Secret {
         }
         Some(secret)
     }
-}
-
-/// Reads until the end or until the buffer is full.
-fn fill(file: &mut File, buffer: &mut [u8]) -> std::io::Result<usize> {
-    let mut length = 0;
-    while length < buffer.len() {
-        match file.read(&mut buffer[length..])? {
-            0 => break,
-            more => length += more,
-        }
-    }
-    Ok(length)
 }
 
 #[cfg(test)]

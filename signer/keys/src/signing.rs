@@ -8,7 +8,7 @@ use igra_group::{Digest, Group, MemberIndex, MemberKey, Network, SignatureScheme
 use igra_tx::{SigHash, Signature};
 use secp256k1::{Keypair, Message, SECP256K1};
 
-use crate::{KeyError, Secret, WrongMember, read_password};
+use crate::{KeyError, Secret, WrongMember, read_password, source};
 
 const STAMP_TAG: &str = "igra.dev 2026 stamp of a confirmation v1";
 
@@ -31,11 +31,11 @@ impl SigningKey {
         Self::from_secret(&Secret::read(file)?, &file.display().to_string())
     }
 
-    /// Reads the key that a configuration names, with its password if it has one.
+    /// Reads the key that a configuration names, with its password if it has one. It blocks while Vault unwraps the key.
     pub fn load(keys: &KeysConfig) -> Result<Self, KeyError> {
         let (file, password) =
             (&keys.signing_key_file, keys.password_file.as_deref().map(read_password).transpose()?);
-        let secret = Secret::read_with(file, password.as_deref().map(String::as_str))?;
+        let secret = Secret::load(&*source::of(keys), file, password.as_deref().map(String::as_str))?;
         Self::from_secret(&secret, &file.display().to_string())
     }
 

@@ -3,10 +3,11 @@
 use std::path::Path;
 
 use ed25519_dalek::Signer;
+use igra_config::KeysConfig;
 use igra_group::{Digest, Group, MemberIndex, TransportId};
 use zeroize::Zeroizing;
 
-use crate::{KeyError, Secret, WrongMember};
+use crate::{KeyError, Secret, WrongMember, source};
 
 /// A member's Ed25519 transport key.
 pub struct TransportKey {
@@ -19,6 +20,12 @@ impl TransportKey {
     /// Reads a key file of 64 digits of hex.
     pub fn read(file: &Path) -> Result<Self, KeyError> {
         Ok(Self::from_secret(&Secret::read(file)?, &file.display().to_string()))
+    }
+
+    /// Reads the key that a configuration names. It blocks while Vault unwraps the key.
+    pub fn load(keys: &KeysConfig) -> Result<Self, KeyError> {
+        let file = &keys.transport_key_file;
+        Ok(Self::from_secret(&Secret::load(&*source::of(keys), file, None)?, &file.display().to_string()))
     }
 
     /// Takes a secret; `origin` says in error texts where it came from.

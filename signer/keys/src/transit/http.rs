@@ -1,0 +1,157 @@
+//! Sends requests to Vault: only over HTTPS with the configured CA, through no proxy, and without following redirects.
+
+use std::{collections::BTreeMap, error::Error, iter::successors, sync::Arc, time::Duration};
+
+use igra_config::VaultSettings;
+use reqwest::{Client, StatusCode, header::HeaderValue, redirect};
+use rustls::{
+    ClientConfig, RootCertStore,
+    crypto::ring,
+    pki_types::{CertificateDer, pem::PemObject},
+};
+use serde::{Deserialize, de::DeserializeOwned};
+use zeroize::Zeroizing;
+
+use super::error::VaultError;
+
+const TIMEOUT: Duration = Duration::from_secs(10);
+const MAX_RESPONSE_BYTES: usize = 64 * 1024;
+const MAX_MESSAGE_CHARS: usize = 200;
+/// A message that shares this many consecutive bytes with a secret quotes it.
+const QUOTE_BYTES: usize = 12;
+
+pub(super) struct Http {
+    client: Client,
+    origin: String,
+}
+
+pub(super) struct Request<'a> {
+    /// The path below `/v1/`.
+    pub path: &'a str,
+    pub token: Option<&'a str>,
+    /// The name and value of the body's field that no error may quote.
+    pub secret: (&'a str, &'a str),
+    pub role: Option<&'a str>,
+    /// Completes "Vault refused …".
+    pub name: String,
+    /// What to check if Vault refuses.
+    pub advice: String,
+}
+
+#[derive(Default, Deserialize)]
+struct Failure {
+    errors: Vec<String>,
+}
+
+impl Http {
+    pub(super) fn new(settings: &VaultSettings) -> Result<Self, VaultError> {
+        let client = Client::builder()
+            .tls_backend_preconfigured(tls(&settings.ca)?)
+            .https_only(true)
+            .no_proxy()
+            .redirect(redirect::Policy::none())
+            .timeout(TIMEOUT)
+            .build()
+            .map_err(|error| VaultError::Client(error.into()))?;
+        Ok(Self { client, origin: settings.origin().to_owned() })
+    }
+
+    pub(super) async fn post<T: DeserializeOwned>(&self, request: Request<'_>) -> Result<T, VaultError> {
+        let (status, body) = self.send(&request).await?;
+        if status.is_client_error() || status.is_server_error() {
+            return Err(refusal(request, status, &body));
+        }
+        // The parser's error may quote the body.
+        let parsed = serde_json::from_slice(&body).ok().filter(|_| status.is_success());
+        parsed.ok_or(VaultError::Response(status.as_u16()))
+    }
+
+    async fn send(&self, request: &Request<'_>) -> Result<(StatusCode, Zeroizing<Vec<u8>>), VaultError> {
+        let mut fields = BTreeMap::from([request.secret]);
+        fields.extend(request.role.map(|role| ("role", role)));
+        let mut post = self.client.post(format!("{}/v1/{}", self.origin, request.path)).json(&fields);
+        if let Some(token) = request.token {
+            let mut value = HeaderValue::from_str(token)
+                .ok()
+                .filter(|value| !value.is_empty())
+                .ok_or(VaultError::Token)?;
+            value.set_sensitive(true);
+            post = post.header("X-Vault-Token", value);
+        }
+        let mut response = post.send().await.map_err(|error| self.no_response(&error))?;
+        let mut body = Zeroizing::new(Vec::with_capacity(MAX_RESPONSE_BYTES));
+        while let Some(chunk) = response.chunk().await.map_err(|error| self.no_response(&error))? {
+            if body.len() + chunk.len() > MAX_RESPONSE_BYTES {
+                return Err(VaultError::Response(response.status().as_u16()));
+            }
+            body.extend_from_slice(&chunk);
+        }
+        Ok((response.status(), body))
+    }
+
+    fn no_response(&self, error: &(dyn Error + 'static)) -> VaultError {
+        let cause = successors(Some(error), |&error| error.source()).last().unwrap_or(error).to_string();
+        // The error of rustls is inside nested I/O errors, which `source` skips.
+        match cause.strip_prefix("invalid peer certificate: ") {
+            Some(why) => VaultError::Certificate(why.to_owned()),
+            None => VaultError::Unreachable { address: self.origin.clone(), cause },
+        }
+    }
+}
+
+fn tls(ca: &str) -> Result<ClientConfig, VaultError> {
+    let mut roots = RootCertStore::empty();
+    roots.add_parsable_certificates(CertificateDer::pem_slice_iter(ca.as_bytes()).map_while(Result::ok));
+    if roots.is_empty() {
+        let what = "has no readable PEM certificate: in YAML, keep its lines with `ca: |`".to_owned();
+        return Err(VaultError::Setting { field: "ca".to_owned(), what });
+    }
+    #[expect(deprecated, reason = "kube and iroh use this provider, and the tree has no other")]
+    let provider = Arc::new(ring::default_provider());
+    let config = ClientConfig::builder_with_provider(provider).with_safe_default_protocol_versions();
+    Ok(config
+        .map_err(|error| VaultError::Client(error.into()))?
+        .with_root_certificates(roots)
+        .with_no_client_auth())
+}
+
+fn refusal(request: Request<'_>, status: StatusCode, body: &[u8]) -> VaultError {
+    let reason = match message(body, [request.secret.1, request.token.unwrap_or_default()]) {
+        Some(message) => format!("HTTP {}, {message}", status.as_u16()),
+        None => format!("HTTP {}", status.as_u16()),
+    };
+    match status.as_u16() {
+        503 if reason.contains("sealed") => VaultError::Sealed,
+        429 | 502..=504 => VaultError::Unavailable(reason),
+        _ => VaultError::Refused { request: request.name, reason, advice: request.advice },
+    }
+}
+
+/// Vault's own message as one short line, unless it quotes a secret. It goes into logs and the SignerGroup's status.
+fn message(body: &[u8], secrets: [&str; 2]) -> Option<String> {
+    let errors = serde_json::from_slice::<Failure>(body).unwrap_or_default().errors.join(" ");
+    let words = errors.split(|c: char| !c.is_ascii_graphic()).filter(|word| !["", "*"].contains(word));
+    let line = words.collect::<Vec<_>>().join(" ");
+    let line: String =
+        line.trim_start_matches("1 error occurred: ").chars().take(MAX_MESSAGE_CHARS).collect();
+    let is_quoted = |secret: &str| {
+        let length = secret.len().clamp(1, QUOTE_BYTES);
+        secret.as_bytes().windows(length).any(|part| line.as_bytes().windows(length).any(|it| it == part))
+    };
+    (!line.is_empty() && !secrets.into_iter().any(is_quoted)).then_some(line)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_message_is_repeated_in_one_line_unless_it_quotes_part_of_a_secret() {
+        let shown = |body: &str| message(body.as_bytes(), ["header.claims.signature", ""]);
+
+        let denied = shown(r#"{"errors": ["1 error occurred:\n\t* permission denied\n\n"]}"#);
+        assert_eq!(denied.as_deref(), Some("permission denied"));
+        assert_eq!(shown(r#"{"errors": ["cannot parse claims.signature"]}"#), None);
+        assert_eq!(shown("<html>Bad Gateway</html>"), None);
+    }
+}
