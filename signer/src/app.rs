@@ -2,6 +2,7 @@
 
 pub(crate) mod auditing;
 pub(crate) mod event_folder;
+mod keys;
 pub(crate) mod last_error;
 pub(crate) mod offline;
 pub(crate) mod process;
@@ -12,6 +13,8 @@ pub(crate) mod start;
 pub(crate) mod tasks;
 #[cfg(test)]
 mod tests;
+
+use std::pin::pin;
 
 use igra_config::Config;
 
@@ -31,7 +34,13 @@ async fn run_with(
 ) -> Result<(), RunError> {
     let data_dir = config.data_dir.clone();
     let running = async {
-        let mut started = start::start(config.clone()).await?;
+        let mut stop = pin!(stop);
+        let prepared = tokio::select! {
+            prepared = start::prepare(config.clone()) => prepared?,
+            // Any other start ends by itself, and reports its error.
+            () = &mut stop, if config.keys.vault.is_some() => return Ok(()),
+        };
+        let mut started = start::finish(prepared).await?;
         if let Some(log) = log {
             let metrics = started.signer.metrics.clone();
             started.tasks.spawn("the configuration watcher", log::watch(log, config, metrics));
@@ -46,6 +55,7 @@ pub struct Embedded(start::Started);
 
 impl Embedded {
     /// Reads the store and opens all ports. The signer answers once it [runs](Self::run).
+    /// With wrapped keys, it waits until Vault unwraps them.
     pub async fn start(config: Config) -> Result<Self, RunError> {
         Ok(Self(start::start(config).await?))
     }

@@ -11,6 +11,7 @@ mod keygen;
 mod moving;
 mod orders;
 mod owners;
+mod policy_file;
 mod requests;
 mod run;
 mod table;

@@ -13,6 +13,7 @@ use std::{
 
 use futures::future::BoxFuture;
 pub use igra_api::CheckStatus;
+use igra_config::health::KEYS;
 use serde::Serialize;
 use serde_json::{Map, Value};
 
@@ -30,7 +31,10 @@ pub struct Heartbeat {
 
 /// The health routes ask this.
 #[derive(Clone)]
-pub struct Health(Arc<OnceLock<Running>>);
+pub struct Health {
+    running: Arc<OnceLock<Running>>,
+    keys: Concern,
+}
 
 /// The health of a signer whose loop is running.
 struct Running {
@@ -41,7 +45,7 @@ struct Running {
 /// One check of `/health`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Check {
-    /// `start` until the loop turns, and then `storage`, `kaspa-node`, `gossip`, `alarm`, `quarantine`, `successor`,
+    /// `keys` or `start` until the loop turns, and then `storage`, `kaspa-node`, `gossip`, `alarm`, `quarantine`, `successor`,
     /// `predecessor`, `policy`, `tokens`, `memory`, `audit` and `clock`.
     pub name: &'static str,
     /// The result. One check that fails makes the signer not ready.
@@ -57,7 +61,12 @@ pub struct Check {
 impl Health {
     /// The health of a signer that is still reading its store. That takes longer for a larger store.
     pub fn starting() -> Self {
-        Self(Arc::default())
+        Self { running: Arc::default(), keys: Concern::default() }
+    }
+
+    /// Shows why a starting signer does not have its keys yet, or with `None` that it has them.
+    pub(crate) fn waits_for_keys(&self, why: Option<String>) {
+        self.keys.set(why.map(|why| (CheckStatus::Fail, why)));
     }
 
     /// The loop starts. `checks` looks at the signer's parts, and answers in bounded time.
@@ -67,18 +76,22 @@ impl Health {
     {
         heartbeat.beat();
         // A signer begins once.
-        let _ = self.0.set(Running { heartbeat, checks: Box::new(move || Box::pin(checks())) });
+        let _ = self.running.set(Running { heartbeat, checks: Box::new(move || Box::pin(checks())) });
     }
 
     /// For `/health/live`.
     pub fn alive(&self) -> bool {
-        self.0.get().is_none_or(|running| running.heartbeat.alive())
+        self.running.get().is_none_or(|running| running.heartbeat.alive())
     }
 
     /// For `/health` and `/health/ready`; the latter asks that none fails.
     pub async fn checks(&self) -> Vec<Check> {
-        let Some(running) = self.0.get() else {
-            return vec![Check::timed("start", async { (CheckStatus::Fail, STARTING.to_owned()) }).await];
+        let Some(running) = self.running.get() else {
+            let (name, found) = match self.keys.get() {
+                Some(found) => (KEYS, found),
+                None => ("start", (CheckStatus::Fail, STARTING.to_owned())),
+            };
+            return vec![Check::timed(name, async { found }).await];
         };
         (running.checks)().await
     }

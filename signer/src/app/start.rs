@@ -1,4 +1,4 @@
-//! Starts a signer in this order: keys, policy, admin port, store, chain, gossip, API. Stops it in the reverse order.
+//! Starts a signer in this order: admin port, keys, policy, store, chain, gossip, API. Stops it in the reverse order.
 
 use std::{collections::VecDeque, future::Future, sync::Arc, time::Duration};
 
@@ -10,7 +10,7 @@ use tokio::{sync::watch, task::spawn_blocking, time::timeout};
 
 use super::{
     auditing::keep_copies,
-    event_folder, last_error,
+    event_folder, keys, last_error,
     reload::{certificate::CertificateWatch, tokens::TokensWatch},
     resources,
     serving::{self, Serving},
@@ -65,7 +65,7 @@ pub(crate) struct Started {
     pub(crate) tasks: Tasks,
 }
 
-/// Everything that comes from the configuration. It is checked before anything is opened.
+/// Everything that comes from the configuration. It is checked before the store is opened.
 struct Ready {
     config: Config,
     group: Group,
@@ -83,26 +83,50 @@ enum PolicySource {
     Owners(Box<Pinned>),
 }
 
+/// A signer that has its admin port and its keys, and has not touched its store.
+pub(crate) struct Prepared {
+    ready: Ready,
+    serving: Serving,
+    health: Health,
+    metrics: Metrics,
+}
+
 pub(crate) async fn start(config: Config) -> Result<Started, RunError> {
-    let ready = ready(config)?;
+    finish(prepare(config).await?).await
+}
+
+/// The first half of [`start`]. It may wait for Vault without end, and can be dropped at any point.
+pub(crate) async fn prepare(config: Config) -> Result<Prepared, RunError> {
     let (health, metrics) = (Health::starting(), Metrics::new());
+    // Vault or a large store can take a while. The admin port shows meanwhile that the process is alive.
+    let serving = Serving::start(&config, health.clone(), metrics.clone())?;
+    match ready(config, &health, &metrics).await {
+        Ok(ready) => Ok(Prepared { ready, serving, health, metrics }),
+        Err(error) => {
+            // An embedding program may try again at once, on the same port.
+            serving.shutdown().await;
+            Err(error)
+        }
+    }
+}
+
+/// The second half of [`start`].
+pub(crate) async fn finish(prepared: Prepared) -> Result<Started, RunError> {
+    let Prepared { ready, serving, health, metrics } = prepared;
     metrics.group.begin(&ready.group);
     if let Some(kind) = last_error::take(&ready.config.data_dir) {
         metrics.error(kind);
     }
-    // Reading a large store takes a while. The admin port shows meanwhile that the process is alive.
-    let serving = Serving::start(&ready.config, health.clone(), metrics.clone())?;
     let (store, records) = open(&ready).await?;
     assemble(ready, (store, records), serving, health, metrics).await
 }
 
-fn ready(config: Config) -> Result<Ready, RunError> {
+async fn ready(config: Config, health: &Health, metrics: &Metrics) -> Result<Ready, RunError> {
     let group = config.group().map_err(RunError::Group)?;
     let me =
         group.index_by_name(&config.member).ok_or_else(|| RunError::NoSuchMember(config.member.clone()))?;
-    let signing_key = SigningKey::load(&config.keys)?;
+    let (signing_key, transport_key) = keys::load(&config.keys, health, metrics).await?;
     signing_key.check_member(&group, me)?;
-    let transport_key = TransportKey::read(&config.keys.transport_key_file)?;
     transport_key.check_member(&group, me)?;
     let policy = match signing_key.owners() {
         Some(pin) => PolicySource::Owners(Box::new(Pinned::new(pin, &config, &group))),

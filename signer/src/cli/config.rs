@@ -14,10 +14,10 @@ use zeroize::Zeroizing;
 
 use crate::{
     api::server::tls::Certificate,
-    cli::Output,
+    cli::{Output, policy_file::policy_file},
     date::{self, utc_now},
     events::Verifier,
-    policy::owners::policy_file,
+    keys::{KeyError, SigningKey, TransportKey},
 };
 
 const EXAMPLES: &str = "Examples:
@@ -63,7 +63,8 @@ impl ConfigCommand {
 /// Loads every file, and checks that the keys of the policy's approvers can be used.
 fn validate(file: &Path) -> anyhow::Result<Config> {
     let config = Config::load(file)?;
-    let policy = policy_file(&config)?;
+    let policy = policy_file(&config, unwrapped(SigningKey::load(&config.keys))?)?;
+    drop(unwrapped(TransportKey::load(&config.keys))?);
     if let Some(tokens) = &config.api.tokens_file {
         for name in TokensFile::load(tokens)?.in_clear() {
             eprintln!("warning: {}: the token of {name} is in plain text", tokens.display());
@@ -72,6 +73,14 @@ fn validate(file: &Path) -> anyhow::Result<Config> {
     config.api.tls.as_ref().map(check_tls).transpose()?;
     Verifier::new(&config.group()?, &policy).with_context(|| config.policy_file.display().to_string())?;
     Ok(config)
+}
+
+/// Fails only for a key that stays wrapped, because settings are also checked on machines that have no keys.
+fn unwrapped<K>(key: Result<K, KeyError>) -> anyhow::Result<Result<K, KeyError>> {
+    match key {
+        Err(error @ (KeyError::Wrapped(_) | KeyError::Unwrap { .. })) => Err(error.into()),
+        key => Ok(key),
+    }
 }
 
 /// An expired certificate is an error here, because clients refuse it.

@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use anyhow::Context;
+use anyhow::{Context, bail};
 use clap::{Args, Subcommand};
 use igra_api::{PolicyConfirmation, routes};
 use igra_config::{Config, defaults::CONFIG_FILE};
@@ -14,7 +14,7 @@ use crate::{
         Output,
         orders::{Order, Status, part, show},
     },
-    keys::{Secret, SigningKey, read_password},
+    keys::{KeyError, Secret, SigningKey, read_password},
     policy::owners::check_pin,
 };
 
@@ -74,11 +74,19 @@ impl Pin {
         let config = Config::load(&self.config)?;
         let group = config.group()?;
         let me = group.index_by_name(&config.member).context("the group has no member of this name")?;
-        SigningKey::load(&config.keys)?.check_member(&group, me)?;
-        check_pin(self.owners, &config, &group)?;
         let password = config.keys.password_file.as_deref().map(read_password).transpose()?;
         let (key_file, password) = (&config.keys.signing_key_file, password.as_deref().map(String::as_str));
-        Secret::read_with(key_file, password)?.pinned(self.owners).replace(key_file, password)?;
+        let secret = match Secret::read_with(key_file, password) {
+            Err(KeyError::Wrapped(_)) => bail!(
+                "the key file {} is wrapped by Vault, and a signer may not encrypt: use `igra owners set`, or pin a \
+                 plain copy of the key and wrap that copy",
+                key_file.display()
+            ),
+            read => read?,
+        };
+        SigningKey::from_secret(&secret, &key_file.display().to_string())?.check_member(&group, me)?;
+        check_pin(self.owners, &config, &group)?;
+        secret.pinned(self.owners).replace(key_file, password)?;
         match self.output {
             Output::Text => println!(
                 "The key of {} is pinned. Restart the member, and then confirm its policy.",

@@ -12,11 +12,7 @@ use igra_core::{PolicySignature, Records};
 use igra_group::{Digest, Group};
 
 use super::{Reader, Rules, Setting, Signed};
-use crate::{
-    error::{PolicyError, RunError},
-    events::Verifier,
-    keys::SigningKey,
-};
+use crate::{error::PolicyError, events::Verifier};
 
 /// The name of the stored policy in errors.
 const STORED: &str = "the policy in the database";
@@ -147,16 +143,6 @@ impl Pinned {
 pub fn check_pin(pin: Digest, config: &Config, group: &Group) -> Result<(), PolicyError> {
     let rules = Pinned::new(pin, config, group).at_start(&Records::default())?;
     check_nodes(&config.kaspa_node.endpoints, &rules)
-}
-
-/// The rules in the file that this member follows. If its key cannot be read here, it counts as not pinned.
-pub fn policy_file(config: &Config) -> Result<PolicyFile, RunError> {
-    let Some(pin) = SigningKey::load(&config.keys).ok().and_then(|key| key.owners()) else {
-        return Ok(PolicyFile::load(&config.policy_file)?);
-    };
-    check_pin(pin, config, &config.group().map_err(RunError::Group)?)?;
-    let file = config.policy_file.with_file_name(SIGNED_POLICY_FILE);
-    Ok(SignedPolicy::load(&file)?.rules(&file)?)
 }
 
 /// Checks that the member may use one of its Kaspa nodes. A node that lies can have a payment made again and again.

@@ -18,9 +18,10 @@ use super::{
     views::Views,
 };
 use crate::{
-    cli::{connect::call_now, table::say_json},
+    cli::{connect::call_now, policy_file::policy_file, table::say_json},
     date::utc_now,
     events::Submission,
+    keys::SigningKey,
 };
 
 /// The most records of other events. The file has them, so that the volumes of a replay are as full as they were.
@@ -71,7 +72,7 @@ impl Export {
             written_by: env!("CARGO_PKG_VERSION").to_owned(),
             written_at: utc_now().0,
             from: views.source().to_owned(),
-            policy: crate::policy::owners::policy_file(&member.config)?,
+            policy: policy_file(&member.config, SigningKey::load(&member.config.keys))?,
             group: group(&views),
             event: serde_json::to_value(&event)?,
             request: verified.map(|event| Submission::from_evidence(&event.evidence.bytes)).transpose()?,

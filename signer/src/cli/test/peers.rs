@@ -10,11 +10,13 @@ use super::{Candidate, Finding};
 use crate::{
     api::socket,
     app::offline::policy_of,
-    cli::connect::{call_now, wait_for},
+    cli::{
+        connect::{call_now, wait_for},
+        policy_file::policy_file,
+    },
     gossip::{GossipMetrics, Meeting, Settings, meet},
-    keys::TransportKey,
+    keys::{SigningKey, TransportKey},
     metrics::Metrics,
-    policy::owners::policy_file,
 };
 
 /// For a packet there and back. A payment takes a few of these.
@@ -26,9 +28,9 @@ pub fn test(candidate: &Candidate) -> anyhow::Result<Vec<Finding>> {
         return Ok(as_told(&group));
     }
     let Candidate { config, group, me, .. } = candidate;
-    let policy = policy_of(&policy_file(config)?, group)?.digest();
-    let key = TransportKey::read(&config.keys.transport_key_file)?;
+    let key = TransportKey::load(&config.keys)?;
     key.check_member(group, *me)?;
+    let policy = policy_of(&policy_file(config, SigningKey::load(&config.keys))?, group)?.digest();
     let (settings, secret) = (Settings::of(config, group, *me), key.for_endpoint());
     let metrics = GossipMetrics::register(&Metrics::new())?;
     let meetings = wait_for(async { Ok(meet(settings, &secret, group, metrics).await?) })?;

@@ -1,5 +1,6 @@
 //! Tests of whole groups of signer processes with a real node: what happens to an event, from its request to the coins.
 
+mod backups;
 mod batch;
 mod books;
 mod bridge;
@@ -34,5 +35,6 @@ mod split;
 mod statements;
 mod takeover;
 mod tls;
+mod vault;
 mod void;
 mod world;

@@ -71,6 +71,9 @@ async fn a_member_does_not_start_with_other_nodes_other_peers_or_its_key_from_be
     world.fleet.signers[0].stop().await.unwrap();
     fs::remove_file(path(&world, "alpha/policy.yaml")).unwrap();
     world.fleet.signers[0].command(&["config", "validate"]).await.unwrap();
+    let keyless =
+        "IGRA_KEYS__SIGNING_KEY_FILE=absent igra-signer config validate --config alpha/config.yaml 2>&1";
+    assert!(world.shell(keyless).await.contains("unknown whether the key is pinned"));
     fs::copy(path(&world, "beta/policy.yaml"), path(&world, "alpha/policy.yaml")).unwrap();
     let (settings, pinned) = (read(&world, "alpha/config.yaml"), read(&world, "alpha/keys/signing.key"));
     let other_node: fn(&mut Config) =

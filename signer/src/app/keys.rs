@@ -1,0 +1,49 @@
+//! Loads a starting signer's keys, and waits for as long as Vault does not unwrap them.
+
+use std::time::Duration;
+
+use igra_config::KeysConfig;
+use tokio::{task::spawn_blocking, time::sleep};
+
+use crate::{
+    error::RunError,
+    health::Health,
+    keys::{KeyError, SigningKey, TransportKey},
+    log::in_one_line,
+    metrics::{ErrorKind, Metrics},
+};
+
+const FIRST_PAUSE: Duration = Duration::from_secs(1);
+const LONGEST_PAUSE: Duration = Duration::from_secs(10);
+
+/// A refusal is retried like an outage, because it is usually fixed in Vault, where nobody restarts the signer.
+pub(super) async fn load(
+    keys: &KeysConfig,
+    health: &Health,
+    metrics: &Metrics,
+) -> Result<(SigningKey, TransportKey), RunError> {
+    let mut pause = FIRST_PAUSE;
+    if keys.vault.is_some() {
+        health.waits_for_keys(Some("waiting for Vault".to_owned()));
+    }
+    loop {
+        let keys = keys.clone();
+        let attempt = spawn_blocking(move || load_once(&keys));
+        let error = match attempt.await.map_err(|_| RunError::Ended("the key loader"))? {
+            Err(error @ KeyError::Unwrap { .. }) => in_one_line(&error),
+            loaded => {
+                health.waits_for_keys(None);
+                return Ok(loaded?);
+            }
+        };
+        tracing::warn!(error, "waiting for Vault");
+        metrics.error(ErrorKind::Keys);
+        health.waits_for_keys(Some(format!("waiting for Vault: {error}")));
+        sleep(pause).await;
+        pause = LONGEST_PAUSE.min(pause * 2);
+    }
+}
+
+fn load_once(keys: &KeysConfig) -> Result<(SigningKey, TransportKey), KeyError> {
+    Ok((SigningKey::load(keys)?, TransportKey::load(keys)?))
+}
