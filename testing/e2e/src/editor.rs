@@ -1,6 +1,8 @@
 //! An account that may edit the GroupPolicies, SignerGroups and ConfigMaps of a group with owners changes each of them in
 //! turn. It has the keys of the owner anna and of the approver desk.
 
+mod declared;
+
 use std::fs;
 
 use anyhow::{Context, Result, ensure};
@@ -8,6 +10,7 @@ use serde_json::{Value, json};
 
 use crate::{
     api::http_client,
+    fleet,
     forward::Forward,
     stage::Stage,
     vault::{POLICY, VAULT, Vault},
@@ -24,7 +27,8 @@ pub async fn tries_everything(stage: &Stage) -> Result<String> {
 }
 
 async fn play(stage: &Stage) -> Result<String> {
-    let (vault, _) = Vault::found(stage).await?;
+    let bridge = json!(fleet::sample(&stage.environment, "policies/bridge.yaml")?["spec"]["sources"][0]);
+    let (vault, _) = Vault::with_sources(stage, vec![bridge]).await?;
     let role =
         "kubectl create role editor -n vault --verb '*' --resource grouppolicies,signergroups,configmaps
                 kubectl create rolebinding editor -n vault --role editor --user editor";
@@ -35,6 +39,7 @@ async fn play(stage: &Stage) -> Result<String> {
     vault.refuses_patch(KUBECTL).await?;
     let his = signs_alone(&vault).await?;
     changes_the_group(&vault).await?;
+    declared::tries_each_field(&vault).await?;
     vault.shell.run(&format!("{KUBECTL} annotate signergroup vault igra.dev/reconcile=disabled")).await?;
     vault.fleet.condition("Synced", "Unknown", 30).await?;
     delivers_his_policy(&vault, &his).await?;
@@ -45,7 +50,7 @@ async fn play(stage: &Stage) -> Result<String> {
     vault.shell.has_coins(&vault.thief, 0).await?;
     vault.shell.has_coins(&vault.landlord, 1).await?;
     stage.kubectl.remove_group(VAULT, VAULT).await?;
-    Ok("policy, group, ConfigMaps, nodes, transport ids, dataDir and tokensFile: only the approved payment was made".to_owned())
+    Ok("policy, group, companions, Vault, ConfigMaps, nodes, transport ids, dataDir and tokensFile: only the approved payment was made".to_owned())
 }
 
 /// Returns the policy with his one signature.

@@ -66,6 +66,16 @@ impl Environment {
         path("IGRA_SEAWEEDFS")
     }
 
+    /// The public key that verifies the cluster's service account tokens.
+    pub fn service_account_key(&self) -> Result<PathBuf> {
+        path("IGRA_SERVICE_ACCOUNT_KEY")
+    }
+
+    /// The folder with the `node_modules` of `testing/scripts`.
+    pub fn scripts(&self) -> Result<PathBuf> {
+        path("IGRA_SCRIPTS")
+    }
+
     /// The same settings for the second cluster.
     pub fn second(&self) -> Result<Self> {
         Ok(Self {

@@ -1,7 +1,7 @@
 //! Takes one group with production settings through its whole life, while a client pays and follows the feed.
 //!
-//! The group is 3-of-4, with owners, a timelock, an approval tier, TLS and scheduled backups, on a node that prunes. Only
-//! the depths after `coin` and the timelock are shorter than on the main network.
+//! The group is 3-of-4, with owners, a timelock, an approval tier, TLS, declared backups and keys that Vault wraps, on a
+//! node that prunes. Only the depths after `coin` and the timelock are shorter than on the main network.
 
 mod bank;
 mod client;
@@ -16,7 +16,16 @@ use self::{
     bank::{Bank, GROUP, SUCCESSOR, TIMELOCK_MINUTES},
     client::Client,
 };
-use crate::{node::Node, progress::Progress, recipient, s3::S3, shell::Shell, stage::Stage, wait::until};
+use crate::{
+    node::Node,
+    progress::Progress,
+    recipient,
+    s3::S3,
+    shell::Shell,
+    stage::Stage,
+    transit::{self, LOGIN},
+    wait::until,
+};
 
 /// In blocks, of which the node makes ten a second.
 const MEMORY: u64 = 3_000;
@@ -36,6 +45,8 @@ pub async fn a_group_lives_through_everything(stage: &Stage) -> Result<String> {
     let (shell, progress) = (Shell::new(stage, GROUP)?, Progress::new());
     let node = Node::forgetful(&stage.environment, &shell.folder, MEMORY).await?;
     let _s3 = S3::start(&stage.environment, &shell.folder).await?;
+    let members = [(GROUP, "alpha,beta,gamma,delta"), (SUCCESSOR, "alpha,beta,gamma,epsilon")];
+    let _vault = transit::start(&shell, &members).await?;
     let bank = &Bank::found(shell, node).await?;
     let client = &Client::new(bank)?;
     let step = async |name: &str, done: Result<()>| {
@@ -58,6 +69,8 @@ pub async fn a_group_lives_through_everything(stage: &Stage) -> Result<String> {
     };
     step("every request is sent again", client.send_everything_again().await).await?;
     let found = verdict::check(bank, client, timelocks).await?;
+    transit::all_are_wrapped(&bank.shell, 8).await?;
+    bank.shell.back_up_now(SUCCESSOR).await?;
     bank.shell.lose_namespace().await?;
     Ok(found)
 }
@@ -120,7 +133,7 @@ async fn a_member_loses_its_disk(bank: &Bank<'_>) -> Result<()> {
 
 /// Returns the end of the new timelock.
 async fn the_policy_is_loosened_again(bank: &Bank<'_>) -> Result<u64> {
-    bank.edit("git/group.yaml", |spec| spec["members"][3]["local"]["suspend"] = true.into())?;
+    bank.shell.edit("git/group.yaml", |spec| spec["members"][3]["local"]["suspend"] = true.into())?;
     let timelock = bank.loosen("300").await?;
     bank.user(&bank.pay(LARGER, GROUP)).await?;
     bank.approve(LARGER.0, GROUP).await?;
@@ -133,18 +146,14 @@ async fn the_namespace_is_lost(bank: &Bank<'_>, client: &Client<'_>, timelock: u
     shell.run(&format!("kubectl patch grouppolicy firm -n firm --type merge --patch '{edit}'")).await?;
     shell.run("kubectl wait pod firm-delta-0 -n firm --for=delete --timeout 1m").await?;
     let saved = client.accepted();
-    shell
-        .run(
-            "kubectl create job hourly -n firm --from cronjob/firm-backup
-             kubectl wait job hourly -n firm --for=condition=Complete --timeout 2m",
-        )
-        .await?;
+    shell.back_up_now(GROUP).await?;
     ensure!(client::now() < timelock, "the timelock ended before the backup");
     shell.lose_namespace().await?;
 
     let recover = "igra recover firm --from s3://backups/igra --yes --timeout 6m";
     shell.run("kubectl create namespace firm; kubectl apply -f git/tls.yaml").await?;
-    shell.refused(&format!("set -a; . ./s3.env; {recover}"), "signed").await?;
+    shell.refused(&format!("set -a; . ./s3.env; {recover}"), "--without-vault").await?;
+    let recover = format!("{LOGIN}; {recover} --vault vault.yaml");
     let is_asked = "grep -q 'apply it now' recover.log";
     shell
         .run(&format!(
@@ -160,10 +169,10 @@ async fn the_namespace_is_lost(bank: &Bank<'_>, client: &Client<'_>, timelock: u
     bank.user(&bank.pay(LARGER, GROUP)).await?;
     bank.approve(LARGER.0, GROUP).await?;
     let theft = format!("igra pay {} 1 --id theft --policy client-policy.yaml", recipient::new_address());
-    let refusal = bank.over_tls(GROUP, &theft).await.err().map(|error| error.to_string());
+    let refusal = bank.over_tls(&theft).await.err().map(|error| error.to_string());
     ensure!(refusal.as_ref().is_some_and(|it| it.contains("destination_not_allowed")), "{refusal:?}");
     bank.cancelled_requests_fail(GROUP).await?;
-    bank.schedule_backups().await?;
+    bank.create_backup_secrets().await?;
     verdict::limit_has_counted(bank, GROUP, LARGE.1).await?;
     verdict::statement_has_ids(bank, &saved).await
 }
@@ -172,7 +181,10 @@ async fn a_member_is_replaced(bank: &Bank<'_>, client: &Client<'_>) -> Result<()
     let shell = &bank.shell;
     let init = "igra init firm2 --succeeds firm --threshold 3 --members alpha,beta,gamma,epsilon --no-passphrase --yes";
     let move_ = "igra move firm --to firm2 --yes --timeout 6m";
-    shell.run(init).await?;
+    let ip = shell.run("kubectl get service firm-api -n firm -o jsonpath={.spec.clusterIP}").await?;
+    shell.refused(init, "--without-vault").await?;
+    let init = format!("{LOGIN}; {init} --vault vault.yaml");
+    shell.run(&init).await?;
     bank.sign("firm2-policy.yaml").await?;
     shell.run(&format!("{init}; cp firm2-group.yaml firm2-policy.yaml git; {move_}")).await?;
     bank.sign("firm-move.yaml").await?;
@@ -180,16 +192,13 @@ async fn a_member_is_replaced(bank: &Bank<'_>, client: &Client<'_>) -> Result<()
     bank.deliver_policy().await?;
     bank.request_by_git(INHERITED, GROUP, "1h").await?;
     let told = shell.run(&format!("! {move_} 2>&1")).await?;
-    ensure!(
-        told.contains("the owners' timelock blocks the move") && told.contains("names firm2-api too"),
-        "{told}"
-    );
+    ensure!(told.contains("the owners' timelock blocks the move") && told.contains("firm2-api"), "{told}");
     bank.is_paid(LARGER).await?;
     until("the timelock to allow the move", TIMELOCK_WAIT_SECONDS, async || {
         Ok(shell.run(move_).await.map_err(|error| format!("{error:#}")))
     })
     .await?;
-    client.follow_successor().await?;
+    client.follow_successor(&ip).await?;
 
     bank.request_is(INHERITED.0, "moved").await?;
     shell.run("kubectl delete -f git/inherited.yaml").await?;

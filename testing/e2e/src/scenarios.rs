@@ -11,13 +11,13 @@ use crate::{
     fleet::{self, Fleet, MEMBERS, Wish, condition_of},
     hanging,
     host::{HostProcess, Signal},
-    key_holders, leader, lifecycle, mistakes, monitors, moving, owners, people, plain, process,
+    key_holders, leader, lifecycle, mistakes, monitors, moving, owners, people, plain, process, production,
     progress::Progress,
     quick_start, recovery, rolling, runbook, sources,
     stage::{GROUP, OPERATOR_NAMESPACE, Stage},
     timelock, tls, two_clusters,
     wait::until,
-    watching,
+    watching, wrapping,
 };
 
 /// Runs the scenarios, or those whose name contains `only`. Prints a line for each, and fails if one failed.
@@ -68,6 +68,8 @@ pub async fn test(environment: Environment, all: bool, only: Option<&str>) -> Re
     run.short("an outage of the Kaspa node", an_outage_restarts_nothing(stage)).await;
     run.long("the runbook says why a payment hangs", hanging::the_runbook_says_why(stage)).await;
     run.long("new settings reach one member after another", rolling::settings_arrive_one_by_one(stage)).await;
+    run.long("the production sample runs its companions", production::runs_its_companions(stage)).await;
+    run.long("a paying group is wrapped by Vault", wrapping::a_paying_group_is_wrapped(stage)).await;
     run.long("a node is drained", draining::both_groups_let_it_end(stage)).await;
     run.long("members in two clusters pay together", two_clusters::pay_together(stage)).await;
     run.short("a member restored by the runbook", runbook::a_member_is_restored(stage)).await;

@@ -3,6 +3,7 @@
 use std::{fs, path::PathBuf};
 
 use anyhow::{Context, Result, ensure};
+use serde_json::Value;
 
 use crate::{
     fleet::{self, Fleet, MEMBERS, Wish},
@@ -72,6 +73,25 @@ impl<'a> Shell<'a> {
              kubectl config set-credentials {name} --token $token
              kubectl config set-context --current --user {name} --namespace {group}
              for try in $(seq 50); do kubectl auth can-i list signergroups && break; sleep 0.2; done"
+        ))
+        .await
+        .map(drop)
+    }
+
+    /// Changes the `spec` of a manifest.
+    pub fn edit(&self, file: &str, change: impl FnOnce(&mut Value)) -> Result<()> {
+        let file = self.folder.join(file);
+        let mut resource: Value = serde_yaml::from_str(&fs::read_to_string(&file)?)?;
+        change(&mut resource["spec"]);
+        Ok(fs::write(file, serde_yaml::to_string(&resource)?)?)
+    }
+
+    /// Restarts a group's backup pod, which is ready when it has saved a backup.
+    pub async fn back_up_now(&self, group: &str) -> Result<()> {
+        let pod = format!("pod/{group}--backup-0 -n {}", self.group);
+        self.run(&format!(
+            "kubectl delete {pod}; kubectl wait {pod} --for=create
+             kubectl wait {pod} --for=condition=Ready --timeout 3m || {{ kubectl logs {pod} >&2; exit 1; }}"
         ))
         .await
         .map(drop)

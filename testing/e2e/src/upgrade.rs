@@ -19,7 +19,8 @@ pub async fn play(environment: Environment) -> Result<()> {
     progress.step("helm upgrade, until all members run the new version", upgrade).await
 }
 
-async fn upgrade(stage: &Stage, new: &Environment) -> Result<()> {
+/// Returns when the stage's group runs the new signer image.
+pub(crate) async fn upgrade(stage: &Stage, new: &Environment) -> Result<()> {
     Kubectl::new(new).install_operator(OPERATOR_NAMESPACE).await?;
     for member in MEMBERS {
         until(&format!("the new image at {member}"), 120, async || {

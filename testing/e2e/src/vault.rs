@@ -31,6 +31,11 @@ pub struct Vault<'a> {
 impl<'a> Vault<'a> {
     /// The owners are anna, bo and cy. The person at the shell is the approver desk.
     pub async fn found(stage: &'a Stage) -> Result<(Self, String)> {
+        Self::with_sources(stage, Vec::new()).await
+    }
+
+    /// The same with further sources in its policy.
+    pub async fn with_sources(stage: &'a Stage, sources: Vec<Value>) -> Result<(Self, String)> {
         let (shell, landlord) = (Shell::new(stage, VAULT)?, recipient::new_address());
         let owners = name_owners(&shell, Some("24h")).await?;
         let options = "simnet --storage 1Gi --no-passphrase --approver desk --yes";
@@ -43,6 +48,7 @@ impl<'a> Vault<'a> {
         let spec = &mut policy["spec"];
         spec["destinations"] = json!({"allow": [landlord], "names": {"landlord": landlord}});
         spec["approvers"].as_array_mut().context("the draft has no approver")?.extend(owners);
+        spec["sources"].as_array_mut().context("the draft has no source")?.extend(sources);
         spec["above"] = json!([{"amount": "50", "approvals": 2, "approvers": ["desk", "bo", "cy"]}]);
         spec["guardians"] = json!(["cy"]);
         fs::write(&file, serde_yaml::to_string(&policy)?)?;

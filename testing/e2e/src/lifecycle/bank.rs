@@ -3,14 +3,14 @@
 //! The owners are anna, bo and cy, and cy is a guardian too. The person at the shell is the requester desk. fay is a
 //! second approver and the administrator.
 
-use std::fs;
-
 use anyhow::{Context, Result};
 use igra_group::SOMPI_PER_KAS;
 use serde_json::{Value, json};
 
 use super::{CANCELLED, FUNDS_KAS};
-use crate::{forward::Forward, node::Node, owners::name_owners, recipient, shell::Shell, wait::until};
+use crate::{
+    forward::Forward, node::Node, owners::name_owners, recipient, shell::Shell, transit::LOGIN, wait::until,
+};
 
 pub const GROUP: &str = "firm";
 pub const SUCCESSOR: &str = "firm2";
@@ -32,18 +32,23 @@ impl<'a> Bank<'a> {
         let owners = name_owners(shell, Some(&format!("{TIMELOCK_MINUTES}m"))).await?;
         let card = shell
             .run(&format!(
-                "igra init firm --network simnet --threshold 3 --members alpha,beta,gamma,delta --node {endpoint} \
-                   --owners owners.yaml --storage 1Gi --no-passphrase --approver desk >&2
+                "{LOGIN}; igra init firm --network simnet --threshold 3 --members alpha,beta,gamma,delta --node {endpoint} \
+                   --owners owners.yaml --storage 1Gi --no-passphrase --approver desk --vault vault.yaml >&2
                  mkdir git; mv firm-group.yaml git/group.yaml; mv firm-policy.yaml git/policy.yaml
                  IGRA_HOME=fay igra access --name fay --config git/group.yaml | tee fay.yaml"
             ))
             .await?;
         let key = serde_yaml::from_str::<Value>(&card)?["approverKey"].take();
-        bank.edit("git/group.yaml", |spec| {
+        shell.edit("git/group.yaml", |spec| {
             spec["depths"] = json!({"coin": 100, "deposit": 100, "settled": 100, "final": 300});
             spec["api"]["tlsSecretRef"] = json!({"name": "firm-tls"});
+            spec["backup"] = json!({
+                "to": "s3://backups/igra",
+                "s3": {"credentialsSecretRef": {"name": "firm-s3"}},
+                "tokenSecretRef": {"name": "firm-backup-token"},
+            });
         })?;
-        bank.edit("git/policy.yaml", |spec| {
+        shell.edit("git/policy.yaml", |spec| {
             let fay = json!({"name": "fay", "scheme": "schnorr", "publicKey": key});
             spec["approvers"] = json!([spec["approvers"][0], fay, owners[2]]);
             spec["volumes"][0]["window"] = json!({"seconds": 86_400});
@@ -66,31 +71,26 @@ impl<'a> Bank<'a> {
             .await?;
         bank.wait_for("Ready").await?;
         bank.node.fund(&bank.address(GROUP).await?, &FUNDS_KAS.to_string()).await?;
-        bank.schedule_backups().await?;
+        bank.create_backup_secrets().await?;
         bank.hire_user().await?;
         Ok(bank)
     }
 
-    pub async fn schedule_backups(&self) -> Result<()> {
+    pub async fn create_backup_secrets(&self) -> Result<()> {
         self.shell
             .run(
                 "kubectl create secret generic firm-s3 -n firm --from-env-file s3.env
-                 igra backup firm --to s3://backups/igra --schedule @hourly",
+                 igra token new backup --role read --group firm > backup.token
+                 kubectl create secret generic firm-backup-token -n firm --from-file api.token=backup.token
+                 kubectl annotate pods --all -n firm --overwrite tokens=backup",
             )
-            .await
-            .map(drop)
+            .await?;
+        self.shell.back_up_now(GROUP).await
     }
 
     /// Applies the folder, as Argo CD or Flux would.
     pub async fn sync(&self) -> Result<()> {
         self.shell.run("kubectl apply -f git").await.map(drop)
-    }
-
-    pub fn edit(&self, file: &str, change: impl FnOnce(&mut Value)) -> Result<()> {
-        let file = self.shell.folder.join(file);
-        let mut resource: Value = serde_yaml::from_str(&fs::read_to_string(&file)?)?;
-        change(&mut resource["spec"]);
-        Ok(fs::write(file, serde_yaml::to_string(&resource)?)?)
     }
 
     pub async fn sign(&self, arguments: &str) -> Result<()> {
@@ -101,7 +101,7 @@ impl<'a> Bank<'a> {
     /// Leaves the policy from before in `last.yaml`.
     pub async fn change_policy(&self, change: impl FnOnce(&mut Value)) -> Result<()> {
         self.shell.run("cp git/policy.yaml last.yaml").await?;
-        self.edit("git/policy.yaml", change)?;
+        self.shell.edit("git/policy.yaml", change)?;
         self.sign("git/policy.yaml --old last.yaml").await?;
         self.deliver_policy().await
     }
@@ -138,7 +138,7 @@ impl<'a> Bank<'a> {
         self.sync().await?;
         self.shell.run("kubectl annotate pods --all -n firm certificate=renewed").await?;
         until("the new certificate", 120, async || {
-            let status = self.over_tls(GROUP, "igra status").await;
+            let status = self.over_tls("igra status").await;
             Ok(status.map(drop).map_err(|error| format!("{error:#}")))
         })
         .await
@@ -155,9 +155,9 @@ impl<'a> Bank<'a> {
         Forward::open(&self.shell.stage.kubectl, GROUP, &format!("pod/{group}-alpha-0"), 8080).await
     }
 
-    /// Runs an `igra` command as a program without a kubeconfig does.
-    pub async fn over_tls(&self, group: &str, command: &str) -> Result<String> {
-        let forward = self.forward(group).await?;
+    /// Runs an `igra` command as a program without a kubeconfig does. It always calls the first group's Service.
+    pub async fn over_tls(&self, command: &str) -> Result<String> {
+        let forward = Forward::open(&self.shell.stage.kubectl, GROUP, "service/firm-api", 8080).await?;
         let url = forward.url().replace("http:", "https:");
         self.shell
             .run(&format!("SSL_CERT_FILE=tls.crt {command} --url {url} --access $IGRA_HOME/firm-*"))

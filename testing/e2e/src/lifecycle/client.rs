@@ -22,6 +22,7 @@ const EVERY: Duration = Duration::from_secs(10);
 pub struct Client<'a> {
     bank: &'a Bank<'a>,
     token: String,
+    /// The group whose feed it follows.
     group: Cell<&'static str>,
     /// The number of its requests that a member has accepted. The next one is repeated until that happens.
     accepted: Cell<u64>,
@@ -75,13 +76,27 @@ impl<'a> Client<'a> {
         (0..self.accepted.get()).map(|number| (amount_of(number).0, format!("rent-{number}"))).collect()
     }
 
-    pub async fn follow_successor(&self) -> Result<()> {
+    /// Waits until the successor responds at this IP address, which the first group's Service had before the move.
+    pub async fn follow_successor(&self, ip: &str) -> Result<()> {
         self.group.set(SUCCESSOR);
-        self.bank
-            .shell
-            .run("kubectl wait signergroup firm2 -n firm --for=condition=Ready --timeout 3m")
-            .await
-            .map(drop)
+        let (shell, token, address) = (&self.bank.shell, &self.token, self.bank.address(SUCCESSOR).await?);
+        for condition in ["Ready", "ServicesInherited"] {
+            shell
+                .run(&format!(
+                    "kubectl wait signergroup firm2 -n firm --for=condition={condition} --timeout 3m"
+                ))
+                .await?;
+        }
+        let ask = format!(
+            "curl -sS --max-time 10 --cacert tls.crt --connect-to ::{ip}: --oauth2-bearer {token} \
+             https://127.0.0.1:8080/v1/group 2>&1 || true"
+        );
+        until("the successor to respond at the old URL", 60, async || {
+            let response = shell.run(&ask).await?;
+            let group: Value = serde_json::from_str(&response).unwrap_or_default();
+            Ok(if group["address"] == address { Ok(()) } else { Err(response) })
+        })
+        .await
     }
 
     pub async fn send_everything_again(&self) -> Result<()> {
@@ -112,7 +127,7 @@ impl<'a> Client<'a> {
     async fn send(&self, number: u64) -> Result<String> {
         let (to, kas) = (&self.bank.landlord, amount_of(number).to_kas());
         let pay = format!("igra pay {to} {kas} --id rent-{number} --policy client-policy.yaml --timeout 0s");
-        self.bank.over_tls(self.group.get(), &pay).await
+        self.bank.over_tls(&pay).await
     }
 
     async fn read_feed(&self, group: &'static str) -> Result<()> {

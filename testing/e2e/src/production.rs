@@ -1,0 +1,183 @@
+//! Applies `manifests/samples/production` by the commands of `docs/guides/run-from-git.md`, adds a relayer and a
+//! forwarder, upgrades the operator, and deletes the group.
+
+mod origin;
+
+use std::fs;
+
+use anyhow::{Result, ensure};
+use igra_group::SOMPI_PER_KAS;
+use serde_json::{Value, json};
+
+use self::origin::Origin;
+use crate::{
+    environment::Environment,
+    fleet::Fleet,
+    owners::name_owners,
+    progress::Progress,
+    recipient,
+    s3::{BUCKET, S3},
+    shell::Shell,
+    stage::Stage,
+    transit::{self, LOGIN},
+    upgrade::upgrade,
+    wait::until,
+};
+
+const GROUP: &str = "mint";
+const CONDITIONS: [&str; 4] = ["Ready", "BackupReady", "RelayerReady", "ForwarderReady"];
+const PAYMENT: u64 = 5 * SOMPI_PER_KAS;
+const EXIT: u64 = 20 * SOMPI_PER_KAS;
+const DEPOSIT_KAS: &str = "500";
+
+pub async fn runs_its_companions(stage: &Stage) -> Result<String> {
+    let (shell, payee, progress) = (&Shell::new(stage, GROUP)?, &recipient::new_address(), Progress::new());
+    let _vault = transit::start(shell, &[(GROUP, "alpha,beta,gamma,delta")]).await?;
+    let _s3 = S3::start(&stage.environment, &shell.folder).await?;
+    let origin = Origin::with_exit(shell, payee, EXIT).await?;
+    follow_the_guide(shell, payee, &origin).await?;
+    transit::all_are_wrapped(shell, 4).await?;
+    progress.say("the sample is Ready, and has a backup");
+    let fleet = &shell.fleet().await?;
+    add_relayer_and_forwarder(shell, fleet, &origin).await?;
+    progress.say(stage.with_more_blocks(money_flows(shell, payee)).await?);
+
+    let usual = &stage.environment;
+    let (signer_image, next_signer_image) = (usual.next_signer_image.clone(), usual.signer_image.clone());
+    let next = Environment { signer_image, next_signer_image, ..usual.clone() };
+    let ended = async {
+        upgrade(stage, &next).await?;
+        all_pods_run(shell, fleet, &next.signer_image).await?;
+        progress.say("the operator's upgrade has reached all companions");
+        has_each_payment_once(shell, payee).await?;
+        companions_go_with_the_group(shell).await
+    };
+    // Later scenarios need the usual image, also after a failure.
+    ended.await.and(upgrade(stage, usual).await)?;
+    Ok("backups, relayer and forwarder worked, were upgraded with the operator, and went with the group"
+        .to_owned())
+}
+
+async fn follow_the_guide(shell: &Shell<'_>, payee: &str, origin: &Origin) -> Result<()> {
+    let follow = async |heading| {
+        let commands = (shell.commands("guides/run-from-git.md", heading)?.replace("treasury", GROUP))
+            .replace("testnet-10", "simnet --storage 1Gi --no-passphrase --vault vault.yaml")
+            .replace("policy sign", "policy sign --yes")
+            .replace("policy confirm", "policy confirm --yes");
+        shell.run(&format!("{LOGIN}; PAYEE={payee}; BACKUPS={BUCKET}\n{commands}")).await
+    };
+    name_owners(shell, Some("24h")).await?;
+    let sample = shell.stage.environment.samples.join("production");
+    shell
+        .run(&format!(
+            "cp -r {sample:?} .; sed -i s/treasury/mint/g production/*
+             openssl req -x509 -newkey rsa:2048 -nodes -keyout tls.key -out tls.crt -subj /CN=mint \
+               -addext subjectAltName=DNS:mint-api.mint -addext basicConstraints=critical,CA:FALSE"
+        ))
+        .await?;
+    follow("1. Create the keys").await?;
+    shell.edit("production/mint-group.yaml", |spec| {
+        spec["depths"] = json!({"coin": 100, "deposit": 100, "settled": 100, "final": 300});
+    })?;
+    follow("2. Fill in the sample").await?;
+
+    let policy = shell.folder.join("production/policy.yaml");
+    let unsigned =
+        fs::read_to_string(&policy)?.replace("  sources:\n", &format!("  sources:\n  - {}\n", origin.source));
+    fs::write(&policy, &unsigned)?;
+    follow("3. Sign the policy").await?;
+    let signed = fs::read_to_string(&policy)?;
+    let mut lines = signed.lines();
+    ensure!(
+        unsigned.lines().all(|line| lines.any(|kept| kept == line)),
+        "signing has changed a line: {signed}"
+    );
+    follow("4. Apply").await.map(drop)
+}
+
+async fn add_relayer_and_forwarder(shell: &Shell<'_>, fleet: &Fleet, origin: &Origin) -> Result<()> {
+    let lives = fleet.lives().await?;
+    shell.edit("production/settings.yaml", |spec| {
+        spec["forwarder"] = json!({"accounts": 100, "tokenSecretRef": {"name": "forwarder"}});
+        spec["relayer"] = origin.relayer.clone();
+        for field in ["originSecretRef", "tokenSecretRef"] {
+            spec["relayer"][field] = json!({"name": "relayer"});
+        }
+    })?;
+    // The annotation makes the kubelet deliver the new tokens at once.
+    shell
+        .run(&format!(
+            "igra token new forwarder --role read --group mint > api.token
+             kubectl create secret generic forwarder -n mint --from-file api.token
+             igra token new relayer --role submit --group mint > api.token
+             kubectl create secret generic relayer -n mint --from-file api.token --from-literal ORIGIN_RPC={}
+             kubectl annotate pods --all -n mint tokens=companions
+             kubectl apply -k production",
+            origin.url
+        ))
+        .await?;
+    all_pods_run(shell, fleet, &shell.stage.environment.signer_image).await?;
+    ensure!(fleet.lives().await? == lives, "a new companion has restarted a member");
+    Ok(())
+}
+
+/// The group has no funds but a customer's deposit, so it can pay only if the forwarder works.
+async fn money_flows(shell: &Shell<'_>, payee: &str) -> Result<String> {
+    let address = shell.run("igra deposits address 42 --group mint | grep -o 'kaspasim:[a-z0-9]*'").await?;
+    shell.stage.node.fund(address.trim(), DEPOSIT_KAS).await?;
+    until("the relayed exit to be paid from the forwarded deposit", 240, async || {
+        let (waiting, paid) =
+            (shell.stage.node.coins(address.trim()).await?, shell.stage.node.coins(payee).await?);
+        Ok(if paid.is_empty() { Err(format!("the deposit address has {waiting:?}")) } else { Ok(()) })
+    })
+    .await?;
+    let kas = PAYMENT / SOMPI_PER_KAS;
+    shell.run(&format!("igra pay {payee} {kas} --id rent --group mint --timeout 3m")).await?;
+    has_each_payment_once(shell, payee).await?;
+    shell.back_up_now(GROUP).await?;
+    let status = shell.run("igra status mint").await?;
+    ensure!(status.contains("backup   20"), "{status}");
+    Ok("a forwarded deposit has paid a relayed exit and a signed request".to_owned())
+}
+
+async fn has_each_payment_once(shell: &Shell<'_>, payee: &str) -> Result<()> {
+    let mut paid = Vec::from_iter(shell.stage.node.coins(payee).await?.into_iter().map(|(_, sompi)| sompi));
+    paid.sort_unstable();
+    ensure!(paid == [PAYMENT, EXIT], "the payee has {paid:?}");
+    Ok(())
+}
+
+/// Waits until the four members and the three companions work with this image.
+async fn all_pods_run(shell: &Shell<'_>, fleet: &Fleet, image: &str) -> Result<()> {
+    until(&format!("seven pods with {image}"), 300, async || {
+        let images = shell
+            .run("sleep 1; kubectl get pods -n mint -o 'jsonpath={.items[*].spec.containers[*].image}'")
+            .await?;
+        Ok(if images.split(' ').eq([image; 7]) { Ok(()) } else { Err(images) })
+    })
+    .await?;
+    for condition in CONDITIONS {
+        fleet.condition(condition, "True", 180).await?;
+    }
+    Ok(())
+}
+
+async fn companions_go_with_the_group(shell: &Shell<'_>) -> Result<()> {
+    shell.edit("production/settings.yaml", |spec| spec["forwarder"] = Value::Null)?;
+    shell.run("kubectl apply -k production").await?;
+    only_remains(shell, "igra.dev/companion=forwarder", "").await?;
+    shell
+        .run("kubectl annotate signergroup mint -n mint igra.dev/confirm-delete=mint; kubectl delete -k production")
+        .await?;
+    only_remains(shell, "igra.dev/companion", "persistentvolumeclaim/mint--relayer").await?;
+    shell.stage.kubectl.remove_group(GROUP, GROUP).await
+}
+
+async fn only_remains(shell: &Shell<'_>, selector: &str, kept: &str) -> Result<()> {
+    let kinds = "statefulsets,pods,services,serviceaccounts,configmaps,networkpolicies,pvc";
+    until(&format!("the objects with {selector} to go"), 120, async || {
+        let left = shell.run(&format!("kubectl get {kinds} -n mint -l {selector} -o name")).await?;
+        Ok(if left.trim() == kept { Ok(()) } else { Err(left) })
+    })
+    .await
+}
