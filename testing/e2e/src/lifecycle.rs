@@ -183,7 +183,7 @@ async fn a_member_is_replaced(bank: &Bank<'_>, client: &Client<'_>) -> Result<()
     let move_ = "igra move firm --to firm2 --yes --timeout 6m";
     let ip = shell.run("kubectl get service firm-api -n firm -o jsonpath={.spec.clusterIP}").await?;
     shell.refused(init, "--without-vault").await?;
-    let init = format!("{LOGIN}; {init} --vault vault.yaml");
+    let init = format!("{LOGIN}; {init} --vault vault.yaml --inherit-service");
     shell.run(&init).await?;
     bank.sign("firm2-policy.yaml").await?;
     shell.run(&format!("{init}; cp firm2-group.yaml firm2-policy.yaml git; {move_}")).await?;
