@@ -8,11 +8,15 @@ use crate::prelude::*;
 impl Chain {
     /// The coins of at least this amount, the largest first. Equal ones are in the order of their outpoints.
     pub(crate) fn largest(&self, least: Sompi) -> impl DoubleEndedIterator<Item = &Coin> {
-        let last = (Reverse(least), Outpoint { transaction: LAST_TRANSACTION, index: u32::MAX });
-        self.by_amount.range(..=last).filter_map(|(_, outpoint)| self.view.coins.get(outpoint))
+        self.largest_outpoints(least).filter_map(|outpoint| self.view.coins.get(outpoint))
     }
 
-    /// Those of them that are free.
+    pub(super) fn largest_outpoints(&self, least: Sompi) -> impl DoubleEndedIterator<Item = &Outpoint> {
+        let last = (Reverse(least), Outpoint { transaction: LAST_TRANSACTION, index: u32::MAX });
+        self.by_amount.range(..=last).map(|(_, outpoint)| outpoint)
+    }
+
+    /// Those of the largest coins that are free.
     pub(crate) fn largest_free<'a>(
         &'a self,
         group: &'a Group,

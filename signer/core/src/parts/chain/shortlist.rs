@@ -3,7 +3,11 @@
 //!
 //! A shortlist may change what the proposer drafts. It never changes the result of a check.
 
-use std::{cmp::Reverse, iter::once};
+use std::{
+    cmp::Reverse,
+    collections::BinaryHeap,
+    iter::{from_fn, once},
+};
 
 use igra_tx::{ChainView, CheckError, Draft, FeeLimits, MAX_INPUTS, MAX_POOL, Terms, ample_amount};
 
@@ -14,12 +18,12 @@ use crate::prelude::*;
 const LARGE: usize = 2 * MAX_POOL;
 /// No draft looks at more of the largest or of the smallest coins: those of two transactions, and one more.
 const EXTREMES: usize = 2 * MAX_INPUTS + 1;
-/// The most coins among which a payment chooses.
+/// The most coins among which a payment looks for candidates.
 const SAMPLE: usize = 512;
 /// If fewer coins of a sample can pay alone, such coins are rare, and the payment chooses among the largest ones.
 const RARE: usize = 32;
-/// The most coins of a sample among which a payment chooses its second input.
-const SURPLUS_SAMPLE: usize = 64;
+/// The most coins of a sample among which a payment chooses an input.
+const CANDIDATES: usize = 64;
 
 impl Chain {
     pub(crate) fn is_large(&self) -> bool {
@@ -67,7 +71,7 @@ impl Chain {
             return igra_tx::absorb_surplus(group, &self.view, payment, limits, avoid, keep);
         }
         let Some(event) = payment.events.first().copied() else { return payment };
-        let sample = Vec::from_iter(self.free_among(group, self.sample(event), avoid).take(SURPLUS_SAMPLE));
+        let sample = Vec::from_iter(self.free_among(group, self.sample(event), avoid).take(CANDIDATES));
         // Counting is slow, and a large wallet seldom needs it.
         let has_plenty = sample.len() * self.view.coins.len() / SAMPLE > 2 * keep;
         if sample.is_empty()
@@ -124,9 +128,10 @@ impl Chain {
         };
         let least = ample_amount(group, order.limits, total)?;
         let sample = self.sample(event).filter(|coin| coin.amount >= least);
-        let mut ample = Vec::from_iter(self.free_among(group, sample, order.avoid));
+        let mut ample = Vec::from_iter(self.free_among(group, sample, order.avoid).take(CANDIDATES));
         if ample.len() < RARE {
-            ample = self.largest_free(group, least, order.avoid).take(SAMPLE).collect();
+            let sample = self.sample_of_largest(event, least, order.avoid);
+            ample = self.free_among(group, sample, order.avoid).take(CANDIDATES).collect();
         }
         igra_tx::draft(group, &self.view_of(older_half(ample)), order).ok()
     }
@@ -149,9 +154,23 @@ impl Chain {
 
     /// The coins whose ids follow the event's key. Both are hashes, so each event gets another sample.
     fn sample(&self, event: EventKey) -> impl Iterator<Item = &Coin> {
-        let start = Outpoint { transaction: TransactionId::from_bytes(*event.as_bytes()), index: 0 };
+        let start = start_of_sample(event);
         let around = self.view.coins.range(start..).chain(self.view.coins.range(..start));
         around.take(SAMPLE).map(|(_, coin)| coin)
+    }
+
+    /// The largest coins in the order of a sample. They are looked up only as needed, which is most of a draft's time.
+    fn sample_of_largest(
+        &self,
+        event: EventKey,
+        least: Sompi,
+        avoid: &BTreeSet<Outpoint>,
+    ) -> impl Iterator<Item = &Coin> {
+        let start = start_of_sample(event);
+        let unheld = self.largest_outpoints(least).filter(|outpoint| !avoid.contains(outpoint));
+        let ranks = unheld.take(SAMPLE).map(|outpoint| Reverse((*outpoint < start, outpoint)));
+        let mut ranks = BinaryHeap::from_iter(ranks);
+        from_fn(move || ranks.pop()).filter_map(|Reverse((_, outpoint))| self.view.coins.get(outpoint))
     }
 
     /// The view that the node would show if the wallet had only these coins.
@@ -161,6 +180,10 @@ impl Chain {
         let own = makers.filter(|id| self.view.own.contains(id)).collect();
         ChainView { virtual_daa: self.view.virtual_daa, coins, own, fee_rate: self.view.fee_rate }
     }
+}
+
+fn start_of_sample(event: EventKey) -> Outpoint {
+    Outpoint { transaction: TransactionId::from_bytes(*event.as_bytes()), index: 0 }
 }
 
 /// Members read a large wallet seldom, each at another time. They refuse a coin that was not spendable at their last read.
