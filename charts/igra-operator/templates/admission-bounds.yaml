@@ -1,39 +1,18 @@
 {{- /*
 Anybody who may write a StatefulSet can mount any key of its namespace in any program. These policies hold the operator's
-account to the pods that operator/src/group/build/set.rs builds. The operator's tests run under them.
+account to the pods that operator/src/group builds. The operator's tests run under them.
 */}}
 {{- if .Values.admission.operatorBounds }}
 {{- $account := printf "system:serviceaccount:%s:%s" .Release.Namespace (include "igra-operator.name" .) }}
 {{- include "igra-operator.admission" (dict "root" . "name" "signer-pods") }}
-spec:
-  matchConstraints:
-    resourceRules:
-    - {apiGroups: [apps], apiVersions: [v1], resources: [statefulsets], operations: [CREATE, UPDATE]}
-  matchConditions:
-  - name: by-the-operator
-    expression: request.userInfo.username == '{{ $account }}'
-  # Stopping a member must work whatever its pod looks like.
-  - name: not-only-stopping
-    expression: oldObject == null || object.spec.replicas != 0 || object.spec.template != oldObject.spec.template
-  variables:
-  - {name: pod, expression: dyn(object.spec.template.spec)}
-  - {name: signer, expression: "variables.pod.containers[0]"}
-  validations:
-  - message: a member may have only one pod, with one container
-    expression: >-
-      object.spec.replicas <= 1 && size(variables.pod.containers) == 1 && !has(variables.pod.initContainers)
-  - message: the image must be signerImage or one of signerImages in the values of the operator's chart
-    expression: >-
-      variables.signer.image in {{ toJson (prepend .Values.signerImages .Values.signerImage) }}
+{{- include "igra-operator.podBounds" (dict "root" . "account" $account "isCompanion" false) }}
   - message: the container may run no other command than the signer
     expression: >-
-      !has(variables.signer.command) && !has(variables.signer.lifecycle) &&
-      variables.signer.?args.orValue([]) == ['run', '--config', '/etc/igra/config/config.yaml'] &&
-      !variables.signer.?startupProbe.?exec.hasValue() && !variables.signer.?livenessProbe.?exec.hasValue() &&
-      !variables.signer.?readinessProbe.?exec.hasValue()
+      !has(variables.container.command) &&
+      variables.container.?args.orValue([]) == ['run', '--config', '/etc/igra/config/config.yaml']
   - message: the container may have no other environment variables than the signer's own, and none from a Secret
     expression: >-
-      !has(variables.signer.envFrom) && variables.signer.?env.orValue([]).all(e,
+      !has(variables.container.envFrom) && variables.container.?env.orValue([]).all(e,
       e.name in ['IGRA_LOG_SETTINGS_FILE', 'IGRA_VOLUME_ID'] &&
       (!has(e.valueFrom) || has(e.valueFrom.configMapKeyRef)))
   - message: the pod may have no other volumes than its configuration, keys, tokens, TLS certificate and own PVC
@@ -44,25 +23,57 @@ spec:
       v.name == 'keys' ? v.?secret.?items.orValue([]).map(i, i.key) == ['signing.key', 'transport.key'] :
       v.name == 'password' ? v.?secret.?items.orValue([]).map(i, i.key) == ['key.password'] :
       v.name == 'tls' ? v.?secret.?items.orValue([]).map(i, i.key) == ['tls.crt', 'tls.key'] :
+      v.name == 'vault' ? has(v.projected) :
       v.name == 'tokens' && v.?secret.?items.orValue([]).map(i, i.key) == ['tokens.yaml'])
-  - message: volumes and the termination message must be at their usual paths
+  # The API server accepts no token with such an audience.
+  - message: the volume vault may hold only one service account token, for an igra audience and for 600 seconds
     expression: >-
-      variables.signer.terminationMessagePath == '/dev/termination-log' &&
-      variables.signer.?volumeMounts.orValue([]).all(m, !has(m.subPath) && !has(m.subPathExpr) &&
-      m.mountPath == (m.name == 'data' ? '/var/lib/igra' : '/etc/igra/' + m.name))
-  - message: the pod may not change DNS resolution, because the owners identify Kaspa nodes by host name
+      variables.pod.?volumes.orValue([]).all(v, v.name != 'vault' ||
+      v.?projected.?sources.orValue([]).map(s, s.?serviceAccountToken.?audience.orValue('').startsWith('igra:') &&
+      s.serviceAccountToken.expirationSeconds == 600 && s.serviceAccountToken.path == 'token') == [true])
+
+{{- /* A companion may name any Secret, but gets only fixed keys of it, and none of those holds a member's key. */}}
+{{- include "igra-operator.admission" (dict "root" . "name" "companion-pods") }}
+{{- include "igra-operator.podBounds" (dict "root" . "account" $account "isCompanion" true) }}
+  - message: a companion may run no other command than igra backup, igra relay or igra deposits forward
     expression: >-
-      !has(variables.pod.hostAliases) && !has(variables.pod.dnsConfig) && variables.pod.dnsPolicy == 'ClusterFirst'
-  - message: the pod may have no privileges, no service account token and no access to its Kubernetes node
+      variables.container.?command.orValue([]) in [['igra', 'backup'], ['igra', 'relay'], ['igra', 'deposits', 'forward']]
+  - message: a companion may have no other arguments than its usual flags, with files at their usual paths
     expression: >-
-      !variables.pod.?automountServiceAccountToken.orValue(true) &&
-      variables.pod.?serviceAccountName.orValue('') == object.metadata.name &&
-      !has(variables.pod.hostNetwork) && !has(variables.pod.hostPID) && !has(variables.pod.hostIPC) &&
-      variables.signer.?ports.orValue([]).all(p, !has(p.hostPort)) &&
-      variables.pod.?securityContext.?runAsNonRoot.orValue(false) &&
-      size(variables.signer.securityContext) == 3 && variables.signer.securityContext.readOnlyRootFilesystem &&
-      !variables.signer.securityContext.allowPrivilegeEscalation &&
-      !has(variables.signer.securityContext.capabilities.add)
+      variables.container.?args.orValue([]).all(a,
+      a in ['--access=/etc/igra/access', '--member-cert=/etc/igra/tls/tls.crt', '--config=/etc/igra/config/group.yaml',
+      '--policy=/etc/igra/config/grouppolicy.yaml', '--state=/var/lib/igra/relay.json', '--require-proofs'] ||
+      a.matches('^--(to=s3|checkpoints=(https?|s3|gs))://') ||
+      a.find('^--[a-z-]+=') in ['--url=', '--metrics=', '--keep=', '--every=', '--accounts=', '--node=', '--expect-address=',
+      '--mailbox=', '--tree-hook=', '--sender=', '--destination=', '--from-block=', '--depth=', '--calls-per-second=',
+      '--max-blocks=', '--poll=', '--dismiss='])
+  - message: a companion may have no other environment variables than those for S3 and the origin chain, each from the Secret key of its own name
+    expression: >-
+      !has(variables.container.envFrom) && variables.container.?env.orValue([]).all(e,
+      e.name == 'AWS_CA_BUNDLE' ? e.?value.orValue('') == '/etc/igra/config/s3-ca.crt' :
+      e.name == 'AWS_WEB_IDENTITY_TOKEN_FILE' ? e.?value.orValue('') == '/etc/igra/identity/token' :
+      e.name in ['ORIGIN_RPC', 'AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY', 'AWS_SESSION_TOKEN', 'AWS_REGION',
+      'AWS_ENDPOINT_URL', 'AWS_CHECKSUM_ALGORITHM', 'AWS_ROLE_ARN'] &&
+      (!has(e.valueFrom) || e.valueFrom.?secretKeyRef.?key.orValue('') == e.name))
+  # The kubelet would replace $(NAME) with a credential, for example inside a URL. $$ stands for a plain $.
+  - message: a companion's arguments and values may not refer to a variable
+    expression: >-
+      (variables.container.?args.orValue([]) + variables.container.?env.orValue([]).map(e, e.?value.orValue('')))
+      .all(text, !text.replace('$$', '').contains('$('))
+  - message: a companion may have no other volumes than its configuration, API token, certificates, AWS token, /tmp and own PVC
+    expression: >-
+      !has(object.spec.volumeClaimTemplates) && variables.pod.?volumes.orValue([]).all(v,
+      v.name == 'config' ? v.?configMap.?name.orValue('') == object.metadata.name :
+      v.name == 'data' ? v.?persistentVolumeClaim.?claimName.orValue('') == object.metadata.name :
+      v.name == 'access' ? v.?secret.?items.orValue([]).map(i, i.key) == ['api.token'] :
+      v.name == 'tls' ? v.?secret.?items.orValue([]).map(i, i.key) == ['tls.crt', 'ca.crt'] :
+      v.name == 'identity' ?
+      v.?projected.?sources.orValue([]).map(s, s.?serviceAccountToken.?audience.orValue('')) == ['sts.amazonaws.com'] :
+      v.name == 'tmp' && has(v.emptyDir))
+  - message: a companion may not have the labels of a member, by which Services and NetworkPolicies select signers
+    expression: >-
+      object.spec.template.metadata.labels[?'app.kubernetes.io/name'].orValue('') == 'igra-companion' &&
+      !('igra.dev/member' in object.spec.template.metadata.labels)
 
 {{- include "igra-operator.admission" (dict "root" . "name" "own-objects") }}
 spec:
