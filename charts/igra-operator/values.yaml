@@ -35,8 +35,8 @@ admission:
   operatorBounds: true
 
 networkPolicy:
-  # Installs a NetworkPolicy for the operator. It allows egress only to signer pods, for health checks and
-  # PaymentRequests, and to the DNS and API server ports of any host.
+  # Installs a NetworkPolicy for the operator. It allows egress only to signer and companion pods, for health checks
+  # and PaymentRequests, and to the DNS and API server ports of any host.
   enabled: true
   # The ports on which the Kubernetes API server itself listens. To find them, run kubectl get endpointslice kubernetes
   # -n default.
@@ -48,8 +48,9 @@ logFormat: json
 logLevel: info
 
 resources:
-  # The resource requests of each operator replica.
-  requests: {cpu: 20m, memory: 32Mi}
+  # The resource requests of each operator replica. On a busy Kubernetes node, the CPU request sets the operator's share,
+  # and with too small a share the leader cannot renew its Lease in time.
+  requests: {cpu: 250m, memory: 32Mi}
   # The resource limits of each operator replica. Memory use grows with the number of groups and pods: see
   # docs/performance.md.
   limits: {memory: 128Mi}
@@ -81,8 +82,8 @@ podAnnotations: {}
 deploymentAnnotations: {}
 
 serviceMonitor:
-  # Creates ServiceMonitors for the operator and for the signers of all managed groups. Requires the Prometheus
-  # operator.
+  # Creates ServiceMonitors for the operator and for the signers and companions of all managed groups. Requires the
+  # Prometheus operator.
   enabled: false
   # The labels by which your Prometheus selects the ServiceMonitors.
   labels: {}
@@ -90,7 +91,7 @@ serviceMonitor:
   interval: 30s
 
 podMonitor:
-  # Scrapes the signers with a PodMonitor instead of a ServiceMonitor. Requires the Prometheus operator.
+  # Scrapes signers and companions with PodMonitors instead of ServiceMonitors. Requires the Prometheus operator.
   enabled: false
   # The labels by which your Prometheus selects the PodMonitor.
   labels: {}

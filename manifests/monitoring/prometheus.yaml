@@ -1,6 +1,6 @@
-# The configuration of a Prometheus in the cluster, if you do not use the Prometheus operator. It finds the signers of
-# all SignerGroups, and the Igra operator, by the labels and ports of their pods. Its service account needs the right to
-# get, list and watch pods.
+# The configuration of a Prometheus in the cluster, if you do not use the Prometheus operator. It finds the signers and
+# companions of all SignerGroups, and the Igra operator, by the labels and ports of their pods. Its service account needs
+# the right to get, list and watch pods.
 #
 # Alerts and dashboards need the labels that are set here: job, namespace, group and member. The chart's PodMonitor sets
 # the same ones.
@@ -30,6 +30,18 @@ scrape_configs:
   - {source_labels: [__meta_kubernetes_pod_label_igra_dev_group], target_label: group}
   - {source_labels: [__meta_kubernetes_pod_label_igra_dev_member], target_label: member}
   - {source_labels: [__meta_kubernetes_pod_name], target_label: pod}
+
+- job_name: igra-companion
+  kubernetes_sd_configs: [{role: pod}]
+  relabel_configs:
+  - source_labels: [__meta_kubernetes_pod_label_app_kubernetes_io_name, __meta_kubernetes_pod_container_port_name]
+    regex: igra-companion;admin
+    action: keep
+  - {source_labels: [__meta_kubernetes_namespace], target_label: namespace}
+  - {source_labels: [__meta_kubernetes_pod_label_igra_dev_group], target_label: group}
+  - {source_labels: [__meta_kubernetes_pod_name], target_label: pod}
+  - {source_labels: [__meta_kubernetes_pod_label_igra_dev_companion], target_label: job, replacement: igra-$1}
+  - {source_labels: [job], regex: igra-relayer, target_label: job, replacement: igra-relay}
 
 - job_name: igra-operator
   kubernetes_sd_configs: [{role: pod}]

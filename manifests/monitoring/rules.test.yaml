@@ -23,6 +23,28 @@ tests:
           quarantined, or without a synced Kaspa node.
         runbook: docs/runbook.md#a-group-cannot-pay
 
+# Only alpha runs. Beta waits for Vault, so its gauges are still 0.
+- interval: 1m
+  input_series:
+  - {series: 'igra_members_able{namespace="treasury", group="desk", member="alpha"}', values: 1+0x20}
+  - {series: 'igra_members_needed{namespace="treasury", group="desk", member="alpha"}', values: 2+0x20}
+  - {series: 'igra_members_able{namespace="treasury", group="desk", member="beta"}', values: 0+0x20}
+  - {series: 'igra_members_needed{namespace="treasury", group="desk", member="beta"}', values: 0+0x20}
+  - {series: 'igra_node_synced{namespace="treasury", group="desk", member="beta"}', values: 0+0x20}
+  - {series: 'igra_errors_total{namespace="treasury", group="desk", member="beta", kind="keys"}', values: 0+6x20}
+  alert_rule_test:
+  - {alertname: IgraNodeNotSynced, eval_time: 10m, exp_alerts: []}
+  - alertname: IgraBelowQuorum
+    eval_time: 10m
+    exp_alerts:
+    - exp_labels: {namespace: treasury, group: desk, severity: critical}
+      exp_annotations:
+        summary: Group desk cannot pay
+        description: >-
+          Too few members of treasury/desk can approve payments to reach the quorum. The other members are down, halted,
+          quarantined, or without a synced Kaspa node.
+        runbook: docs/runbook.md#a-group-cannot-pay
+
 # A member is cut off from the others, and they pay.
 - interval: 1m
   input_series:
@@ -824,6 +846,28 @@ tests:
           A relayer of bridge/down is down or lagging, cannot reach the origin chain, a validator or the group, or has a
           message that is unpayable or has waited for more than 30 minutes.
         runbook: docs/runbook.md#a-bridge-message-is-not-paid
+
+# Both replicas of the operator report a backup that keeps failing. The relayer recovers, and the forwarder is removed.
+- interval: 1m
+  input_series:
+  - series: 'igra_operator_companion_ready{namespace="igra-system", exported_namespace="shop", group="till", companion="backup", pod="a"}'
+    values: 1+0x10 0+0x30
+  - series: 'igra_operator_companion_ready{namespace="igra-system", exported_namespace="shop", group="till", companion="backup", pod="b"}'
+    values: 1+0x10 0+0x30
+  - series: 'igra_operator_companion_ready{namespace="igra-system", exported_namespace="shop", group="till", companion="relayer", pod="a"}'
+    values: 1+0x10 0+0x10 1+0x20
+  - series: 'igra_operator_companion_ready{namespace="igra-system", exported_namespace="shop", group="till", companion="forwarder", pod="a"}'
+    values: 1+0x10 0+0x10 stale
+  alert_rule_test:
+  - {alertname: IgraCompanionNotReady, eval_time: 25m, exp_alerts: []}
+  - alertname: IgraCompanionNotReady
+    eval_time: 27m
+    exp_alerts:
+    - exp_labels: {namespace: shop, group: till, companion: backup, severity: warning}
+      exp_annotations:
+        summary: The backup of group till is not ready
+        description: The backup of shop/till cannot start or keeps failing. The SignerGroup's conditions name the cause.
+        runbook: docs/runbook.md#a-companion-is-not-ready
 
 # The only forwarder of one group stops, and one of the two of another group.
 - interval: 1m

@@ -73,24 +73,39 @@ resources: {{- toYaml .Values.resources | nindent 2 }}
 {{- end }}
 {{- end -}}
 
-{{/* How a monitor finds and scrapes the signers. Takes root, monitor, and the name of the list as endpoints. Alerts and
-dashboards need the labels that are set here. */}}
-{{- define "igra-operator.signers" -}}
-{{- with .root.Values.watchNamespaces -}}
-namespaceSelector: {matchNames: {{ toJson . }}}
-{{- else -}}
-namespaceSelector: {any: true}
+{{/* The monitors of the signers and of the companions. Takes root, kind, its values as monitor, and the name of its list as
+endpoints. Alerts and dashboards need the labels that are set here. */}}
+{{- define "igra-operator.monitors" -}}
+{{- range $pod := list "signer" "companion" }}
+---
+apiVersion: monitoring.coreos.com/v1
+kind: {{ $.kind }}
+metadata:
+  name: {{ include "igra-operator.name" $.root }}-{{ $pod }}s
+  namespace: {{ $.root.Release.Namespace }}
+  labels: {{- include "igra-operator.labelsWith" (dict "root" $.root "more" $.monitor.labels) | nindent 4 }}
+spec:
+  {{- with $.root.Values.watchNamespaces }}
+  namespaceSelector: {matchNames: {{ toJson . }}}
+  {{- else }}
+  namespaceSelector: {any: true}
+  {{- end }}
+  selector:
+    matchLabels: {app.kubernetes.io/name: igra-{{ $pod }}}
+  {{ $.endpoints }}:
+  - port: admin
+    path: /metrics
+    interval: {{ $.monitor.interval | default "30s" }}
+    relabelings:
+    - {sourceLabels: [__meta_kubernetes_pod_label_igra_dev_group], targetLabel: group}
+    {{- if eq $pod "signer" }}
+    - {sourceLabels: [__meta_kubernetes_pod_label_igra_dev_member], targetLabel: member}
+    - {targetLabel: job, replacement: igra-signer}
+    {{- else }}
+    - {sourceLabels: [__meta_kubernetes_pod_label_igra_dev_companion], targetLabel: job, replacement: igra-$1}
+    - {sourceLabels: [job], regex: igra-relayer, targetLabel: job, replacement: igra-relay}
+    {{- end }}
 {{- end }}
-selector:
-  matchLabels: {app.kubernetes.io/name: igra-signer}
-{{ .endpoints }}:
-- port: admin
-  path: /metrics
-  interval: {{ .monitor.interval | default "30s" }}
-  relabelings:
-  - {targetLabel: job, replacement: igra-signer}
-  - {sourceLabels: [__meta_kubernetes_pod_label_igra_dev_group], targetLabel: group}
-  - {sourceLabels: [__meta_kubernetes_pod_label_igra_dev_member], targetLabel: member}
 {{- end -}}
 
 {{/* The binding of an admission policy, and the head of the policy. Takes root, name, keep and paramRef. */}}

@@ -26,4 +26,9 @@ spec:
     - namespaceSelector: {}
       podSelector:
         matchLabels: {app.kubernetes.io/name: igra-signer}
+  - ports: [{port: 9090, protocol: TCP}]
+    to:
+    - namespaceSelector: {}
+      podSelector:
+        matchLabels: {app.kubernetes.io/name: igra-companion}
 {{- end }}

@@ -25,14 +25,6 @@ spec:
     interval: {{ .Values.serviceMonitor.interval | default "30s" }}
     relabelings: [{targetLabel: job, replacement: igra-operator}]
 {{- if not .Values.podMonitor.enabled }}
----
-apiVersion: monitoring.coreos.com/v1
-kind: ServiceMonitor
-metadata:
-  name: {{ include "igra-operator.name" . }}-signers
-  namespace: {{ .Release.Namespace }}
-  labels: {{- include "igra-operator.labelsWith" (dict "root" . "more" .Values.serviceMonitor.labels) | nindent 4 }}
-spec:
-  {{- include "igra-operator.signers" (dict "root" . "monitor" .Values.serviceMonitor "endpoints" "endpoints") | nindent 2 }}
+{{- include "igra-operator.monitors" (dict "root" . "kind" "ServiceMonitor" "monitor" .Values.serviceMonitor "endpoints" "endpoints") }}
 {{- end }}
 {{- end }}
