@@ -1,7 +1,7 @@
 //! `cargo xtask bench --operator`: measures the operator with many groups of three, on a real etcd and API server.
 //!
 //! The floor is a program that only writes the same objects, with the same account and as many requests at once. Each of
-//! the two gets a new server. No controller of Kubernetes runs, so there are no pods.
+//! the two gets a new server. No controller of Kubernetes runs, so there are no pods. `--without-writer` skips the floor.
 
 mod samples;
 #[expect(unused, reason = "the tests need more of the server than the benchmark")]
@@ -26,6 +26,7 @@ use tokio::time::{sleep, timeout};
 
 use server::{IMAGE, Server, http_get};
 
+const WITHOUT_WRITER: &str = "--without-writer";
 const REST: Duration = Duration::from_secs(30);
 /// The time for a new definition to be served, and for the last Events to be sent.
 const SETTLE: Duration = Duration::from_secs(5);
@@ -38,17 +39,23 @@ struct Fleet {
 
 #[tokio::main]
 async fn main() -> Result<()> {
-    let given = std::env::args().skip(1).filter(|argument| argument != "--bench").map(|count| count.parse());
+    let (flags, given): (Vec<_>, Vec<_>) =
+        std::env::args().skip(1).partition(|argument| argument == "--bench" || argument == WITHOUT_WRITER);
+    let given = given.iter().map(|count| count.parse());
     let given: Vec<usize> = given.collect::<Result<_, _>>().context("each argument is a number of groups")?;
     println!(
         "| groups | objects | writer s | operator s | speed | peak MiB | requests in 30 s at rest |\n|---|---|---|---|---|---|---|"
     );
     for count in if given.is_empty() { vec![1, 10, 100, 1_000] } else { given } {
-        let (objects, floor) = Fleet::create(count).await?.write_only().await?;
+        let floor = match flags.iter().any(|flag| flag == WITHOUT_WRITER) {
+            true => f64::NAN,
+            false => Fleet::create(count).await?.write_only().await?,
+        };
         let fleet = Fleet::create(count).await?;
+        let objects = fleet.intents()?.len();
         let began = Instant::now();
         let operator = server::operator(&fleet.server.kubeconfig_file("operator")).spawn()?;
-        timeout(Duration::from_secs(900), fleet.converged())
+        timeout(Duration::from_secs(900 * count.div_ceil(1_000) as u64), fleet.converged())
             .await
             .context("the groups did not converge")??;
         let seconds = began.elapsed().as_secs_f64();
@@ -90,8 +97,7 @@ impl Fleet {
         Ok(Self { server, admin, groups })
     }
 
-    /// Returns the number of objects, and the seconds that writing them took.
-    async fn write_only(&self) -> Result<(usize, f64)> {
+    fn intents(&self) -> Result<Vec<build::Intent>> {
         let mut intents = Vec::new();
         for (group, policy) in &self.groups {
             let valid = validate(group, Some(policy), &SignerImages::only(IMAGE))
@@ -100,6 +106,12 @@ impl Fleet {
             let volumes = valid.members.iter().map(|member| (member.name.clone(), valid.owner.uid.clone()));
             intents.extend(build::first_objects(&valid, &volumes.collect()));
         }
+        Ok(intents)
+    }
+
+    /// Returns the seconds that writing the objects took.
+    async fn write_only(&self) -> Result<f64> {
+        let intents = self.intents()?;
         let (client, parameters) =
             (self.server.client("operator").await?, PatchParams::apply(FIELD_MANAGER).force());
         let write = async |intent: &build::Intent| {
@@ -112,17 +124,19 @@ impl Fleet {
         };
         let began = Instant::now();
         stream::iter(&intents).map(write).buffer_unordered(CONCURRENCY.into()).try_collect::<()>().await?;
-        Ok((intents.len(), began.elapsed().as_secs_f64()))
+        Ok(began.elapsed().as_secs_f64())
     }
 
     /// Returns when the status of every group says that its objects stand.
     async fn converged(&self) -> Result<()> {
         let mut changes = watcher(Api::<SignerGroup>::all(self.admin.clone()), watcher::Config::default())
+            .default_backoff()
             .applied_objects()
             .boxed();
         let mut synced = BTreeSet::new();
         while synced.len() < self.groups.len() {
-            let group = changes.try_next().await?.context("the watch ended")?;
+            // A watch can expire during a long run. It then starts again by itself.
+            let Ok(group) = changes.next().await.context("the watch ended")? else { continue };
             if group
                 .status
                 .as_ref()

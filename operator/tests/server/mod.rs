@@ -94,6 +94,8 @@ impl Server {
             &[
                 ("data-dir", server.path("etcd")),
                 ("unsafe-no-fsync", "true".to_owned()),
+                // The benchmark writes 190 000 objects for 10 000 groups.
+                ("quota-backend-bytes", (8_u64 << 30).to_string()),
                 ("listen-client-urls", format!("http://127.0.0.1:{etcd}")),
                 ("advertise-client-urls", format!("http://127.0.0.1:{etcd}")),
                 ("listen-peer-urls", format!("http://127.0.0.1:{peer}")),
