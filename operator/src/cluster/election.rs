@@ -9,7 +9,7 @@ use k8s_openapi::{
     api::coordination::v1::Lease, apimachinery::pkg::apis::meta::v1::MicroTime, jiff::Timestamp,
 };
 use kube::{Api, Client, api::PostParams};
-use tokio::time::{Instant, sleep, sleep_until, timeout, timeout_at};
+use tokio::time::{Instant, sleep_until, timeout, timeout_at};
 
 /// A standby takes a Lease that has not changed for this long.
 const EXPIRY: Duration = Duration::from_secs(15);
@@ -39,12 +39,20 @@ pub(crate) struct Candidate {
     seen: (Option<String>, Instant),
     /// When the last successful attempt began.
     renewed: Instant,
+    /// The Lease as the last attempt wrote it. With it, a renewal needs only one request.
+    written: Option<Lease>,
 }
 
 impl Candidate {
     pub fn new(client: Client, election: Election) -> Self {
         let now = Instant::now();
-        Self { api: Api::namespaced(client, &election.namespace), election, seen: (None, now), renewed: now }
+        Self {
+            api: Api::namespaced(client, &election.namespace),
+            election,
+            seen: (None, now),
+            renewed: now,
+            written: None,
+        }
     }
 
     /// Returns when this replica is the leader.
@@ -57,10 +65,13 @@ impl Candidate {
 
     /// Renews the Lease, and returns when this replica must stop leading.
     pub async fn keep_leading(&mut self) {
+        let mut began = self.renewed;
         loop {
             let deadline = self.renewed + GIVE_UP;
             let renewal = async {
-                sleep(RENEW_EVERY).await;
+                // A slow attempt is followed by the next one at once.
+                sleep_until(began + RENEW_EVERY).await;
+                began = Instant::now();
                 self.attempt().await
             };
             if matches!(timeout_at(deadline, renewal).await, Err(_) | Ok(Some(false))) {
@@ -86,16 +97,19 @@ impl Candidate {
     /// Returns whether this replica has the Lease now, or `None` if that is not known.
     async fn attempt(&mut self) -> Option<bool> {
         let began = Instant::now();
-        let has_it = patiently("take or renew", self.take()).await?;
+        let has_it = patiently("take or renew", self.take()).await??;
         if has_it {
             self.renewed = began;
         }
         Some(has_it)
     }
 
-    async fn take(&mut self) -> kube::Result<bool> {
+    async fn take(&mut self) -> kube::Result<Option<bool>> {
         let Election { lease: name, identity, namespace: _ } = &self.election;
-        let mut lease = self.api.get_opt(name).await?.unwrap_or_default();
+        let mut lease = match self.written.take() {
+            Some(lease) => lease,
+            None => self.api.get_opt(name).await?.unwrap_or_default(),
+        };
         let version = lease.metadata.resource_version.clone();
         if version != self.seen.0 {
             self.seen = (version.clone(), Instant::now());
@@ -104,7 +118,7 @@ impl Candidate {
         let holder = spec.holder_identity.replace(identity.clone()).unwrap_or_default();
         if holder != *identity {
             if !holder.is_empty() && self.seen.1.elapsed() < EXPIRY {
-                return Ok(false);
+                return Ok(Some(false));
             }
             spec.acquire_time = Some(now.clone());
             spec.lease_transitions = Some(spec.lease_transitions.map_or(0, |count| count.saturating_add(1)));
@@ -117,8 +131,12 @@ impl Candidate {
             None => self.api.create(&PostParams::default(), &lease).await,
         };
         match written {
-            Ok(_) => Ok(true),
-            Err(kube::Error::Api(status)) if status.is_conflict() || status.is_already_exists() => Ok(false),
+            Ok(lease) => {
+                self.written = Some(lease);
+                Ok(Some(true))
+            }
+            // The other write may be a late one of this replica. The next attempt reads who holds the Lease.
+            Err(kube::Error::Api(status)) if status.is_conflict() || status.is_already_exists() => Ok(None),
             Err(error) => Err(error),
         }
     }
