@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::rules;
 
-const EVM_ADDRESS: &str = "^(0x)?[0-9a-fA-F]{40}$";
+pub(crate) const EVM_ADDRESS: &str = "^(0x)?[0-9a-fA-F]{40}$";
 
 /// Hyperlane messages from one contract. Write all hex in quotes.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]

@@ -9,8 +9,8 @@ use serde::{Deserialize, Serialize};
 use strum::Display;
 
 use crate::{
-    GossipSpec, MemberExpose, MemberStorage, NetworkPolicySpec, PodSettings, ResourcesSpec,
-    SignerGroupStatus, StorageSpec, rules,
+    BackupSpec, ForwarderSpec, GossipSpec, MemberExpose, MemberStorage, NetworkPolicySpec, PodSettings,
+    RelayerSpec, ResourcesSpec, SignerGroupStatus, StorageSpec, VaultSpec, rules,
 };
 
 /// The desired state of an m-of-n Kaspa multisig wallet and of the signers that run its members.
@@ -137,7 +137,7 @@ pub struct SignerGroupSpec {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pod: Option<Box<PodSettings>>,
     /// The NetworkPolicy that the operator creates for the signers. It lets them connect only to each other, to DNS and
-    /// to the ports of their Kaspa nodes. If the group has remote members, the signers may also connect to any UDP port
+    /// to the ports of their Kaspa nodes and of Vault. If the group has remote members, the signers may also connect to any UDP port
     /// and to the API's TCP port on any host, and any host may connect to their gossip port.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub network_policy: Option<NetworkPolicySpec>,
@@ -164,14 +164,27 @@ pub struct SignerGroupSpec {
     /// or removed later.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub predecessor: Option<PredecessorSpec>,
-    /// An arbitrary string. Change it to restart the local members one at a time.
+    /// Backs the group up to an S3 bucket at a fixed interval, from the pod `GROUP--backup-0`. The condition
+    /// `BackupReady` shows whether the last backup succeeded.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub backup: Option<Box<BackupSpec>>,
+    /// Delivers the messages of a Hyperlane bridge to the group, from the pod `GROUP--relayer-0`. The condition
+    /// `RelayerReady` shows whether the relayer works. Its PVC is kept when you remove this field.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub relayer: Option<Box<RelayerSpec>>,
+    /// Moves deposits from their deposit addresses to the group, from the pod `GROUP--forwarder-0`. The condition
+    /// `ForwarderReady` shows whether the forwarder works.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub forwarder: Option<Box<ForwarderSpec>>,
+    /// An arbitrary string. Change it to restart the local members one at a time. The pods of `backup`, `relayer` and
+    /// `forwarder` restart too.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub restart_revision: Option<String>,
     /// Settings for rollouts, in which the operator restarts the local members one at a time to apply a change.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rollout: Option<RolloutSpec>,
     /// Set to true to stop the pods of all local members. This works even if the group is invalid. When the last pod is
-    /// gone, the condition `Ready` has the reason `Suspended`.
+    /// gone, the condition `Ready` has the reason `Suspended`. It also stops `backup`, `relayer` and `forwarder`.
     #[serde(default)]
     pub suspend: bool,
     /// Deprecated: use the annotation `igra.dev/reconcile: disabled`, which has the same effect. While true, the
@@ -258,6 +271,11 @@ pub struct LocalMember {
     /// is encrypted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key_password_secret_ref: Option<LocalRef>,
+    /// The Vault server that unwraps this member's keys when its signer starts. `igra keys wrap` wraps the keys. The
+    /// audience of the member's token depends on `address`, `ca` and the mounts, so update the role in Vault before you
+    /// change one of them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub vault: Option<VaultSpec>,
     /// The Kaspa nodes of this member. Replaces `spec.kaspaNode`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kaspa_node: Option<KaspaNodeSpec>,
@@ -356,6 +374,13 @@ pub struct ApiSpec {
     /// TLS. Members load a renewed certificate without a restart.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tls_secret_ref: Option<LocalRef>,
+    /// The names of earlier groups in this namespace whose Service `NAME-api` this group takes over, so that clients
+    /// keep their URL after a move. This happens once this group can pay, and the group that has the Service names a
+    /// `successor` in its policy or is deleted. The Service gets this group's `port`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 64), inner(length(max = 36), pattern("^[a-z]([-a-z0-9]*[a-z0-9])?$")))]
+    #[x_kube(merge_strategy = ListMerge::Set)]
+    pub inherit_services: Vec<String>,
 }
 
 /// Limits for the requests from one client address.

@@ -4,6 +4,7 @@
 #![deny(missing_docs)]
 
 mod bridges;
+mod companion;
 pub mod convert;
 mod group;
 mod network;
@@ -15,8 +16,10 @@ mod rules;
 mod schema;
 mod status;
 mod storage;
+mod vault;
 
 pub use bridges::{DecoderName, ExitSpec, HyperlaneSpec, LayerZeroSpec, VerifierSpec};
+pub use companion::{BackupSpec, CompanionSpec, ForwarderSpec, RelayerSpec, S3Spec};
 pub use group::{
     ApiAuth, ApiSpec, AuditSpec, DepthsSpec, ImagePullPolicy, KaspaNodeSpec, LocalMember, LocalRef,
     LogFormat, LogLevel, LogSpec, MemberSpec, NetworkName, PredecessorSpec, RateLimitSpec, RemoteMember,
@@ -36,6 +39,7 @@ pub use status::{
     SignerGroupStatus, Tolerates, condition,
 };
 pub use storage::{AccessMode, MemberStorage, StorageSpec};
+pub use vault::VaultSpec;
 
 /// The API group of our resources, and the prefix of our labels and annotations.
 pub const API_GROUP: &str = "igra.dev";

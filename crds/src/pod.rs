@@ -72,10 +72,10 @@ pub struct PodUser {
 /// CPU and memory of a signer's container.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct ResourcesSpec {
-    /// The CPU and memory that are reserved for the signer's container.
+    /// The CPU and memory that are reserved for the container.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub requests: Option<ResourceAmounts>,
-    /// The maximum CPU and memory that the signer's container may use.
+    /// The maximum CPU and memory that the container may use.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub limits: Option<ResourceAmounts>,
 }

@@ -175,6 +175,14 @@ pub enum ConditionType {
     Stalled,
     /// Every local member follows only policies that its owners signed.
     OwnersRequired,
+    /// The last backup of `spec.backup` has succeeded.
+    BackupReady,
+    /// The relayer of `spec.relayer` delivers messages.
+    RelayerReady,
+    /// The forwarder of `spec.forwarder` forwards deposits.
+    ForwarderReady,
+    /// All Services of `spec.api.inheritServices` lead to this group.
+    ServicesInherited,
 }
 
 /// Whether a condition holds. The name of the variant is the text in the resource.
@@ -311,6 +319,12 @@ pub enum Reason {
     AllPinned,
     /// A local member has no owners, so it follows whoever may edit the group or its policy.
     NotPinned,
+    /// A companion runs with the current settings, and does its work.
+    Working,
+    /// A companion's pod is being created or replaced, or has not finished its first work.
+    Starting,
+    /// A companion cannot start, or cannot do its work. The message has the cause.
+    Failing,
 }
 
 impl ConditionType {

@@ -2,13 +2,17 @@
 
 pub mod apply;
 pub mod build;
+pub(crate) mod companion;
 pub(crate) mod converge;
 pub mod differ;
+pub(crate) mod extras;
 pub(crate) mod health;
 pub(crate) mod images;
+pub(crate) mod inherit;
 pub mod members;
 pub(crate) mod pod;
 pub(crate) mod policy_change;
+pub(crate) mod ports;
 pub mod quantity;
 pub(crate) mod reconcile;
 pub(crate) mod report;

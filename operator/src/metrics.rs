@@ -72,7 +72,7 @@ impl Metrics {
     }
 
     /// All metrics in the text format of Prometheus.
-    pub fn text(&self, Facts { running, refused }: &Facts) -> String {
+    pub fn text(&self, Facts { running, refused, companions }: &Facts) -> String {
         let mut families = self.registry.gather();
         families.extend(by_group(
             "signers_running",
@@ -84,6 +84,16 @@ impl Metrics {
             "1 if the SignerGroup or its GroupPolicy is invalid, otherwise 0",
             refused,
         ));
+        let ready = opts("companion_ready", "1 if a group's backup, relayer or forwarder works, otherwise 0");
+        let ready = IntGaugeVec::new(ready, &["namespace", "group", "companion"]).expect(STATIC);
+        for (group, role, is_ready) in companions {
+            ready
+                .with_label_values(&[&group.namespace, &group.name, &role.to_string()])
+                .set((*is_ready).into());
+        }
+        if !companions.is_empty() {
+            families.extend(ready.collect());
+        }
         // This fails only for a family without metrics, and there is none.
         TextEncoder::new().encode_to_string(&families).unwrap_or_default()
     }

@@ -11,7 +11,8 @@ use crate::{
     SignerImages,
     group::{
         build,
-        validate::{ValidGroup, validate},
+        companion::{describe::describe, role::Role},
+        validate::{Problem, ValidGroup, validate},
     },
 };
 
@@ -45,16 +46,21 @@ fn one(group: &SignerGroup, policies: &[GroupPolicy], signer_image: &str) -> any
     let policy = policies.iter().find(|policy| policy.name_any() == group.spec.policy_ref.name);
     // It is not known here which images the operator in the cluster allows.
     let images = SignerImages::only(group.spec.image.as_deref().unwrap_or(signer_image));
-    let valid = validate(group, policy, &images).map_err(|problems| {
+    let invalid = |problems: Vec<Problem>| {
         let lines = problems.iter().map(|problem| format!("\n  {problem}"));
         anyhow::anyhow!("SignerGroup {} is invalid:{}", group.name_any(), lines.collect::<String>())
-    })?;
+    };
+    let valid = validate(group, policy, &images).map_err(invalid)?;
     let mut text = head(&valid);
     if let Some(image) = &group.spec.image {
         text.push_str(&format!("# image {image}: the operator must be installed with it (signerImages)\n"));
     }
     // A claim has a UID only when it exists, so the configuration shown here has no volumeId.
-    for intent in build::first_objects(&valid, &BTreeMap::new()) {
+    let mut intents = build::first_objects(&valid, &BTreeMap::new());
+    for companion in Role::all().filter_map(|role| describe(role, group, policy?, &valid)) {
+        intents.extend(build::companion::objects(&valid, &companion.map_err(invalid)?, false));
+    }
+    for intent in intents {
         text.push_str("---\n");
         text.push_str(&serde_yaml::to_string(&intent.object).context("could not write an object as YAML")?);
     }

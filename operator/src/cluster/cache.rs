@@ -2,6 +2,7 @@
 //! reconcile. A standby fills its caches too, so it can take over at once.
 
 pub(crate) mod found;
+pub(crate) mod index;
 mod packed;
 pub(crate) mod resources;
 mod scopes;
@@ -11,6 +12,7 @@ mod watch;
 
 use self::{
     found::{FoundGroup, FoundPayment, FoundPolicy, Key},
+    index::Index,
     packed::Packed,
 };
 pub(crate) use self::{resources::Resources, scopes::Scopes, watch::Watch};
@@ -30,7 +32,10 @@ use tokio::{
 
 use crate::{
     group::{
-        build::{GROUP_LABEL, MANAGED_BY, MANAGED_BY_LABEL, MEMBER_LABEL, START_CONFIG, kind::Kind},
+        build::{
+            GROUP_LABEL, MANAGED_BY, MANAGED_BY_LABEL, MEMBER_LABEL, START_CONFIG, kind::Kind,
+            labels::API_SERVICE_SUFFIX,
+        },
         health::poll::Signers,
         members::is_seen,
         wallets::Wallets,
@@ -50,6 +55,10 @@ pub(crate) struct Cache {
     pub payments: Resources<FoundPayment>,
     pub signers: Signers,
     pub wallets: Wallets,
+    /// The groups, by their policy.
+    by_policy: Index<Key>,
+    /// The API Services that have the name of an earlier group, by the group that has them now.
+    inherited: Index<Key>,
     pods: Packed<Pod>,
     objects: BTreeMap<Kind, Packed<DynamicObject>>,
 }
@@ -126,6 +135,8 @@ impl Cache {
             policies: Resources::new(),
             payments: Resources::new(),
             wallets: Wallets::default(),
+            by_policy: Index::default(),
+            inherited: Index::default(),
             pods: Packed::new(),
             objects: Kind::ALL.into_iter().map(|kind| (kind, Packed::new())).collect(),
         }
@@ -133,10 +144,7 @@ impl Cache {
 
     /// The groups that name this policy, also those that cannot be read.
     pub fn users_of(&self, policy: &Key) -> Vec<Arc<FoundGroup>> {
-        self.groups.store.state_filter(|group: &FoundGroup| {
-            group.meta().namespace.as_ref() == Some(&policy.namespace)
-                && policy_of(group).as_ref() == Some(&policy.name)
-        })
+        self.by_policy.with(policy).iter().filter_map(|group| self.groups.get(group)).collect()
     }
 
     /// The group's pods by member. If a member has two pods, it is the younger one.
@@ -146,6 +154,17 @@ impl Cache {
         pods.into_iter().filter_map(|pod| Some((pod.labels().get(MEMBER_LABEL)?.clone(), pod))).collect()
     }
 
+    pub fn pod(&self, key: &Key) -> Option<Pod> {
+        self.pods.get(key)
+    }
+
+    /// The StatefulSets of the group's members, without those of its companions.
+    pub fn member_sets(&self, group: &Key) -> Vec<DynamicObject> {
+        let mut sets = self.objects(Kind::StatefulSet, group);
+        sets.retain(|set| set.labels().contains_key(MEMBER_LABEL));
+        sets
+    }
+
     /// Whether a signer of the group started from this ConfigMap, or may still do so.
     pub fn is_start_config(&self, map: &str, group: &Key) -> bool {
         let started = |pod: &Pod| pod.annotations().get(START_CONFIG).is_some_and(|name| name == map);
@@ -153,8 +172,7 @@ impl Cache {
         let may_start = |set: &DynamicObject| {
             !is_seen(set) || set.data["spec"]["template"]["metadata"]["annotations"][START_CONFIG] == map
         };
-        self.pods.all_of(group).iter().any(started)
-            || self.objects(Kind::StatefulSet, group).iter().any(may_start)
+        self.pods.all_of(group).iter().any(started) || self.member_sets(group).iter().any(may_start)
     }
 
     pub fn object(&self, kind: Kind, key: &Key) -> Option<DynamicObject> {
@@ -171,9 +189,13 @@ impl Cache {
         self.objects[&kind].all_of(group)
     }
 
-    /// The keys of these objects, which are quicker to get.
+    /// The keys of these objects, which are quicker to get, and of the Services that the group has inherited.
     pub fn keys(&self, kind: Kind, group: &Key) -> Vec<Key> {
-        self.objects[&kind].keys_of(group)
+        let mut keys = self.objects[&kind].keys_of(group);
+        if kind == Kind::Service {
+            keys.extend(self.inherited.with(group));
+        }
+        keys
     }
 
     fn keep_group(&self, key: Key, group: Option<FoundGroup>) {
@@ -181,6 +203,7 @@ impl Cache {
         self.wallets.note(&key, group.as_ref());
         let policy = || Some(key.sibling(&policy_of(&*self.groups.get(&key)?)?));
         let before = policy();
+        self.by_policy.set(&key, group.as_ref().and_then(policy_of).map(|name| key.sibling(&name)));
         if self.groups.set(&key, group) {
             self.groups.queue(key.clone());
         }
@@ -209,7 +232,15 @@ impl Cache {
     }
 
     fn keep_object(&self, kind: Kind, key: Key, object: Option<DynamicObject>) {
-        let groups = self.objects[&kind].set(&key, object.map(slim::object).as_ref());
+        let holder = object.as_ref().and_then(|object| Some(key.sibling(object.labels().get(GROUP_LABEL)?)));
+        let mut groups = self.objects[&kind].set(&key, object.map(slim::object).as_ref());
+        if kind == Kind::Service
+            && let Some(first) = key.name.strip_suffix(API_SERVICE_SUFFIX)
+        {
+            self.inherited.set(&key, holder.filter(|holder| holder.name != first));
+            // The first group creates its Service again when a successor gives it up.
+            groups.extend(Some(key.sibling(first)).filter(|first| !groups.contains(first)));
+        }
         groups.into_iter().for_each(|group| self.groups.queue(group));
     }
 }

@@ -18,7 +18,10 @@ use crate::{
     cluster::cache::{Cache, catch_up, found::Key},
     context::Operator,
     group::{
-        build::{ADOPT, GROUP_LABEL, Intent, MANAGED_BY, MANAGED_BY_LABEL, kind::Kind},
+        build::{
+            ADOPT, GROUP_LABEL, Intent, MANAGED_BY, MANAGED_BY_LABEL, kind::Kind, labels::API_SERVICE_SUFFIX,
+        },
+        companion::role::Role,
         differ, restored,
         validate::ValidGroup,
     },
@@ -112,12 +115,17 @@ impl Applier<'_> {
     /// Deletes objects that have the group's label, are owned by this group and are not wanted any more. Claims have no
     /// owner, so they are never deleted. The settings from which a pod started stay as long as the pod, because it needs
     /// them when it restarts by itself.
-    pub async fn prune(&self, wanted: &[Intent]) -> Vec<Error> {
+    ///
+    /// It looks only at the objects of one companion, or with `None` at all others.
+    pub async fn prune(&self, companion: Option<Role>, wanted: &[Intent]) -> Vec<Error> {
+        let is_in_scope = |key: &Key| Role::of_object(&self.group.name, &key.name) == companion;
         let mut errors = Vec::new();
         for kind in Kind::ALL.into_iter().filter(|kind| kind.is_owned()) {
-            for key in self.cache.keys(kind, &self.key()) {
+            for key in self.cache.keys(kind, &self.key()).into_iter().filter(is_in_scope) {
                 let is_wanted = wanted.iter().any(|intent| intent.kind == kind && intent.name == key.name)
-                    || kind == Kind::ConfigMap && self.cache.is_start_config(&key.name, &self.key());
+                    || companion.is_none()
+                        && kind == Kind::ConfigMap
+                        && self.cache.is_start_config(&key.name, &self.key());
                 if !is_wanted
                     && let Some(object) = self.cache.object(kind, &key)
                     && self.owns(&object)
@@ -128,6 +136,18 @@ impl Applier<'_> {
             }
         }
         errors
+    }
+
+    /// Whether this is the group's API Service, and a successor has taken it over.
+    pub fn is_handed_over(&self, intent: &Intent) -> bool {
+        if intent.kind != Kind::Service || !intent.name.ends_with(API_SERVICE_SUFFIX) {
+            return false;
+        }
+        let live = self.cache.object(intent.kind, &self.key().sibling(&intent.name));
+        let own = &self.group.owner;
+        live.as_ref()
+            .and_then(controller)
+            .is_some_and(|owner| owner.kind == own.kind && owner.name != own.name)
     }
 
     async fn take_back(&self, intent: &Intent) -> Result<Applied, Error> {
@@ -165,11 +185,7 @@ impl Applier<'_> {
     /// budget may forbid that, and then it is tried again later.
     pub async fn evict(&self, member: &str, pods: &BTreeMap<String, Pod>) -> Result<(), Error> {
         let Some(pod) = pods.get(member) else { return Ok(()) };
-        let (name, namespace) = (pod.name_any(), &self.group.namespace);
-        let same = Preconditions { uid: pod.metadata.uid.clone(), resource_version: None };
-        let options = DeleteParams { preconditions: Some(same), ..DeleteParams::default() };
-        let parameters = EvictParams { delete_options: Some(options), ..EvictParams::default() };
-        let api: Api<Pod> = Api::namespaced(self.client.clone(), namespace);
+        let api: Api<Pod> = Api::namespaced(self.client.clone(), &self.group.namespace);
         let of_group = ListParams::default().labels(&format!("{GROUP_LABEL}={}", self.group.name));
         let live =
             request("could not list the group's pods".to_owned(), api.list_metadata(&of_group)).await?;
@@ -178,6 +194,17 @@ impl Applier<'_> {
         if !pods.values().all(is_unchanged) {
             return Ok(());
         }
+        self.evict_pod(pod, None).await
+    }
+
+    /// Has this pod replaced, but not a later one with the same name.
+    pub async fn evict_pod(&self, pod: &Pod, grace_period_seconds: Option<u32>) -> Result<(), Error> {
+        let (name, namespace) = (pod.name_any(), &self.group.namespace);
+        let same = Preconditions { uid: pod.metadata.uid.clone(), resource_version: None };
+        let options =
+            DeleteParams { preconditions: Some(same), grace_period_seconds, ..DeleteParams::default() };
+        let parameters = EvictParams { delete_options: Some(options), ..EvictParams::default() };
+        let api: Api<Pod> = Api::namespaced(self.client.clone(), namespace);
         match request(format!("could not evict pod {name}"), api.evict(&name, &parameters)).await {
             Ok(_) => {
                 tracing::info!(group = %self.group.name, namespace, name, "restarted with new settings");

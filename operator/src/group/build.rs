@@ -1,5 +1,6 @@
 //! Builds the Kubernetes objects of a [`ValidGroup`]. These are pure functions: they use no client and no clock.
 
+pub(crate) mod companion;
 mod config;
 pub(crate) mod kind;
 pub(crate) mod labels;
@@ -11,6 +12,7 @@ pub(crate) mod object;
 mod older_signers;
 mod set;
 mod storage;
+mod workload;
 
 use self::config::Maps;
 pub use self::config::POLICY_FILE;
@@ -21,6 +23,7 @@ pub use self::names::{
     NAME_LABEL, SIGNER_CONTAINER, START_CONFIG, TEMPLATE, WALLET, claim_name, group_labels, live_config_name,
     member_labels, pod_dns_name, set_name,
 };
+pub(crate) use self::names::{COMPANION_CONTAINER, VAULT_PORT};
 pub use self::object::Observed;
 use crate::group::{
     differ,
@@ -61,6 +64,16 @@ pub(crate) fn gossip_service(group: &ValidGroup) -> Intent {
     intent(Kind::Service, network::gossip_service(group))
 }
 
+/// Builds an API Service that leads to the group. It is named after the group itself, or after an earlier one.
+pub(crate) fn api_service(group: &ValidGroup, named_after: &str) -> Intent {
+    intent(Kind::Service, network::api_service(group, names::api_service_name(named_after)))
+}
+
+/// Builds the Service at which a group's feed stays readable after a successor has taken over its API Service.
+pub(crate) fn moved_service(group: &ValidGroup) -> Intent {
+    intent(Kind::Service, network::api_service(group, format!("{}--moved", group.name)))
+}
+
 /// Builds all objects of a group that has none yet. `volumes` is as for [`objects`].
 pub fn first_objects(group: &ValidGroup, volumes: &BTreeMap<String, String>) -> Vec<Intent> {
     let claims = group.local_members().map(|(member, local)| claim(group, member, &local.storage));
@@ -69,7 +82,7 @@ pub fn first_objects(group: &ValidGroup, volumes: &BTreeMap<String, String>) -> 
 
 /// Builds all objects except the claims. `volumes` has the UID of each member's claim, by the member's name.
 pub fn objects(group: &ValidGroup, volumes: &BTreeMap<String, String>, observed: &Observed) -> Vec<Intent> {
-    let mut intents = vec![gossip_service(group), intent(Kind::Service, network::api_service(group))];
+    let mut intents = vec![gossip_service(group), api_service(group, &group.name)];
     if group.local_members().next().is_some() {
         intents.push(intent(Kind::PodDisruptionBudget, network::budget(group, observed)));
         intents.extend(network_policy::of(group, observed).map(|policy| intent(Kind::NetworkPolicy, policy)));
@@ -99,6 +112,7 @@ fn intent<K: Resource<DynamicType = ()> + Serialize>(kind: Kind, object: K) -> I
 
 #[cfg(test)]
 mod tests {
+    use igra_config::{VaultSettings, defaults::VAULT_TOKEN_FILE};
     use serde_json::json;
 
     use super::*;
@@ -350,6 +364,41 @@ mod tests {
         });
         let egress = one(&intents, Kind::NetworkPolicy, "treasury")["spec"]["egress"].to_string();
         assert!(egress.contains("16510") && egress.contains("15610"), "{egress}");
+    }
+
+    #[test]
+    fn only_a_member_with_vault_gets_a_token_and_restarts() {
+        let (before, intents) = (built(|_| {}), built(with_vault));
+
+        let settings: VaultSettings =
+            serde_json::from_value(start_config(&intents, "alpha")["keys"]["vault"].take()).unwrap();
+        let template = &one(&intents, Kind::StatefulSet, "treasury-alpha")["spec"]["template"];
+        let last = |list: &Value| list.as_array().unwrap().last().unwrap().clone();
+        let token = json!({"audience": settings.audience(), "expirationSeconds": 600, "path": "token"});
+        assert_eq!(
+            last(&template["spec"]["volumes"])["projected"]["sources"],
+            json!([{"serviceAccountToken": token}])
+        );
+        let mount = last(&template["spec"]["containers"][0]["volumeMounts"]);
+        assert_eq!(mount["mountPath"].as_str(), VAULT_TOKEN_FILE.strip_suffix("/token"));
+        assert_eq!(template["metadata"]["annotations"][VAULT_PORT], "8200");
+        assert_eq!(
+            one(&intents, Kind::StatefulSet, "treasury-beta"),
+            one(&before, Kind::StatefulSet, "treasury-beta")
+        );
+    }
+
+    #[test]
+    fn the_former_port_of_vault_stays_open_while_a_pod_uses_it() {
+        let intents = observing(&Observed { vault_ports: [8300].into(), ..Observed::default() }, with_vault);
+
+        let egress = one(&intents, Kind::NetworkPolicy, "treasury")["spec"]["egress"].to_string();
+        assert!(egress.contains("8200") && egress.contains("8300"), "{egress}");
+    }
+
+    fn with_vault(group: &mut Value) {
+        let vault = VaultSettings::new("https://vault:8200", "-----BEGIN CERTIFICATE-----", "alpha", "alpha");
+        group["spec"]["members"][0]["local"]["vault"] = json!(vault);
     }
 
     #[test]

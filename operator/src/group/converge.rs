@@ -52,8 +52,11 @@ pub(crate) async fn apply_all(
     let mut outcome = Outcome::default();
     let uids = apply_claims(applier, &mut outcome).await;
     let observed = Observed { is_ipv6: is_ipv6(applier).await, ..observed.clone() };
-    let wanted = build::objects(applier.group, &uids, &observed);
-    for intent in &wanted {
+    let mut wanted = build::objects(applier.group, &uids, &observed);
+    if wanted.iter().any(|intent| applier.is_handed_over(intent)) {
+        wanted.push(build::moved_service(applier.group));
+    }
+    for intent in wanted.iter().filter(|intent| !applier.is_handed_over(intent)) {
         // A pod does not need its Service, so a failed Service does not hold back the StatefulSet.
         let member = intent.member().filter(|_| intent.kind != Kind::Service);
         let has_claim = member.is_none_or(|member| uids.contains_key(member));
@@ -81,7 +84,10 @@ pub(crate) async fn apply_all(
             }
         }
     }
-    outcome.errors.extend(applier.prune(&wanted).await);
+    // `inherit` writes these.
+    wanted
+        .extend(applier.group.inherited_services.iter().map(|name| build::api_service(applier.group, name)));
+    outcome.errors.extend(applier.prune(None, &wanted).await);
     outcome
 }
 
@@ -147,7 +153,7 @@ fn must_wait(applier: &Applier<'_>, intent: &Intent, pod: Option<&Pod>) -> bool 
 }
 
 /// Whether the API server gives IPv6 to the group's Services. None of them asks for a family.
-async fn is_ipv6(applier: &Applier<'_>) -> bool {
+pub(crate) async fn is_ipv6(applier: &Applier<'_>) -> bool {
     let services = || applier.cache.objects(Kind::Service, &applier.key());
     if services().is_empty() {
         // It is applied again with all other objects, and an error is reported then.

@@ -75,6 +75,11 @@ impl Health {
         self.troubles.iter().any(|found| found.name == check)
     }
 
+    /// Whether any check fails. A warning does not count.
+    pub(crate) fn fails(&self) -> bool {
+        self.troubles.iter().any(|check| check.status == CheckStatus::Fail)
+    }
+
     /// Whether the signer still accepts tokens that its file may not have any more.
     pub fn refuses_tokens(&self) -> bool {
         self.troubles.iter().any(|check| check.message.starts_with(TOKENS_REFUSED))
@@ -97,6 +102,13 @@ impl Health {
         (version, policy_hash, is_pinned, able) != (&new.version, &new.policy_hash, &new.is_pinned, &new.able)
             || age >= FIGURES_EVERY && (*balance, *node_lag_minutes) != (new.balance, new.node_lag_minutes)
             || age >= stands_for(troubles, &new.troubles)
+    }
+
+    #[cfg(test)]
+    pub fn failure(name: &str, message: &str) -> Self {
+        let mut health = Self::warning(name, message);
+        health.troubles[0].status = CheckStatus::Fail;
+        health
     }
 
     #[cfg(test)]

@@ -1,11 +1,11 @@
 //! Describes each local member in one line of the group's status: whether it is ready, and if not, why. These are pure
 //! functions.
 
-mod not_ready;
+pub(crate) mod not_ready;
 
 use std::time::Duration;
 
-use igra_config::health::{ALARM, QUARANTINE};
+use igra_config::health::{ALARM, KEYS, QUARANTINE};
 use igra_crds::{LocalMember, MemberSpec, MemberStatus};
 use k8s_openapi::{api::core::v1::Pod, jiff::Timestamp};
 use kube::{Resource, ResourceExt, api::DynamicObject};
@@ -17,14 +17,14 @@ use crate::{
     group::{
         build::{SIGNER_CONTAINER, TEMPLATE, TLS_VOLUME},
         health::Health,
-        pod::{PATIENCE_SECONDS, PodFacts, is_ready, is_running, signer},
+        pod::{PATIENCE_SECONDS, PodFacts, is_ready, is_running, main_container},
     },
 };
 
 /// How often the Events of a claim without a volume are read.
 const CLAIM_EVENTS_EVERY: Duration = Duration::from_secs(30);
 /// The longest message, in characters.
-const MESSAGE_MAX: usize = 700;
+pub(crate) const MESSAGE_MAX: usize = 700;
 
 /// Everything that is known about one local member.
 #[derive(Debug, Default)]
@@ -91,6 +91,9 @@ pub fn line(
     let ready = pod.is_some_and(is_ready);
     let health = health.filter(|_| pod.is_some_and(|pod| ready || is_running(pod)));
     let trouble = health.as_ref().and_then(Health::words);
+    // A signer that waits for Vault knows nothing yet about its owners, a halt or a quarantine.
+    let lacks_keys = health.as_ref().is_some_and(|health| health.has_trouble(KEYS));
+    let health = health.filter(|_| !lacks_keys);
     let mut pending = false;
     let message = match pod {
         _ if suspension == Suspension::Suspended => Some("suspended".to_owned()),
@@ -108,7 +111,8 @@ pub fn line(
                 .filter(|it| it.name == TLS_VOLUME)
                 .find_map(|it| it.secret.as_ref()?.secret_name.as_deref());
             let secrets = [Some(local.key_secret_ref.name.as_str()), password, tokens_secret, tls];
-            pending = !ready && (is_creating(pod) || signer(pod).is_none() && !is_slow_to_start(pod, now));
+            pending =
+                !ready && (is_creating(pod) || main_container(pod).is_none() && !is_slow_to_start(pod, now));
             let why = trouble.clone().or_else(|| (!ready).then(|| why_not_ready(pod, &secrets, now)));
             let volume = claim_event.as_deref().zip(set).map(|(event, set)| no_volume(set, event));
             let differs = set.and_then(|set| difference(pod, set)).map(str::to_owned);
@@ -131,7 +135,7 @@ pub fn line(
         message: message.map(|text| text.chars().take(MESSAGE_MAX).collect()),
     };
     let pod = pod.filter(|pod| pod.metadata.deletion_timestamp.is_none());
-    let runs = pod.is_some_and(is_running);
+    let runs = pod.is_some_and(is_running) && !lacks_keys;
     let facts = PodFacts {
         outdated: waits_for_turn || pod.zip(set).is_some_and(|(pod, set)| is_outdated(pod, set)),
         created_at: pod.and_then(|pod| Some(pod.creation_timestamp()?.0)).or_else(|| applied_at(set?)),
@@ -171,7 +175,7 @@ impl Line {
 
 /// Whether no machine has begun to start the pod, although there was time for that.
 pub(crate) fn is_slow_to_start(pod: &Pod, now: Timestamp) -> bool {
-    signer(pod).is_none() && age_seconds(pod, now) >= PATIENCE_SECONDS
+    main_container(pod).is_none() && age_seconds(pod, now) >= PATIENCE_SECONDS
 }
 
 fn no_volume(set: &DynamicObject, event: &str) -> String {
@@ -198,12 +202,12 @@ fn outside_address(service: &DynamicObject) -> Option<String> {
     })
 }
 
-fn age_seconds(object: &impl Resource, now: Timestamp) -> i64 {
+pub(crate) fn age_seconds(object: &impl Resource, now: Timestamp) -> i64 {
     object.meta().creation_timestamp.as_ref().map_or(0, |made| now.as_second() - made.0.as_second())
 }
 
 /// The events of the StatefulSet say why it creates no pod, for example because of a quota or an admission policy.
-fn no_pod(old_set: Option<&DynamicObject>) -> String {
+pub(crate) fn no_pod(old_set: Option<&DynamicObject>) -> String {
     match old_set {
         Some(set) => format!("no pod yet; to see why: kubectl describe statefulset {}", set.name_any()),
         None => "no pod yet".to_owned(),
@@ -221,7 +225,7 @@ fn stopping(pod: Option<&Pod>) -> String {
 
 /// Whether the StatefulSet has newer settings than those from which it made the pod. An admission webhook may have
 /// changed the pod, so nothing else is compared.
-fn is_outdated(pod: &Pod, set: &DynamicObject) -> bool {
+pub(crate) fn is_outdated(pod: &Pod, set: &DynamicObject) -> bool {
     template_hash(&set.data)
         .is_some_and(|wanted| pod.annotations().get(TEMPLATE).is_none_or(|own| own != wanted))
 }
@@ -268,6 +272,10 @@ mod tests {
     }
 
     fn line_of(pod: Option<Value>, suspended: bool, may_start: bool, trouble: Option<&str>) -> Line {
+        line_with(pod, suspended, may_start, trouble.map(|message| Health::warning("quarantine", message)))
+    }
+
+    fn line_with(pod: Option<Value>, suspended: bool, may_start: bool, health: Option<Health>) -> Line {
         let member = MemberSpec {
             name: "beta".into(),
             public_key: String::new(),
@@ -278,6 +286,7 @@ mod tests {
         let local = LocalMember {
             key_secret_ref: LocalRef { name: "treasury-beta".into() },
             key_password_secret_ref: None,
+            vault: None,
             kaspa_node: None,
             resources: None,
             storage: None,
@@ -297,7 +306,6 @@ mod tests {
             "status": {"replicas": replicas, "observedGeneration": 2},
         }))
         .unwrap();
-        let health = trouble.map(|message| Health::warning("quarantine", message));
         let seen = Seen { pod: pod.as_ref(), set: Some(set), health, ..Seen::default() };
         line(&member, &local, suspended, Some("tokens"), seen, NOW.parse().unwrap())
     }
@@ -315,6 +323,18 @@ mod tests {
 
     fn container(state: Value, last: Value) -> Value {
         json!({"name": "signer", "image": "", "imageID": "", "ready": false, "restartCount": 1, "state": state, "lastState": last})
+    }
+
+    #[test]
+    fn a_member_that_waits_for_vault_says_why_and_may_be_replaced() {
+        let runs = pod(container(json!({"running": {}}), json!({})));
+
+        let line = line_with(Some(runs), false, true, Some(Health::failure(KEYS, "Vault is sealed")));
+
+        assert_eq!(line.status.message.as_deref(), Some("keys: Vault is sealed"));
+        assert_eq!((line.status.halted, line.status.quarantined), (None, None));
+        assert!(!line.pod.maybe_quarantined);
+        assert!(!line.pod.runs, "a correction must reach it while the first member lacks peers");
     }
 
     #[test]

@@ -16,8 +16,10 @@ use crate::{
     context::Operator,
     group::{
         apply::{Applier, request},
-        build::{self, KASPA_PORTS, kind::Kind, object::Observed},
+        build::{self, KASPA_PORTS, VAULT_PORT, kind::Kind, object::Observed},
+        companion,
         converge::{self, Outcome},
+        inherit,
         members::{self, Line},
         rollout::{self, Step, Terms},
         status::{
@@ -110,7 +112,20 @@ pub(crate) async fn reconcile_group(
         old: object.status.as_ref(),
         now,
     };
-    let status = status::name_other_images(status::status(&facts), &operator.images.others);
+    let mut status = status::name_other_images(status::status(&facts), &operator.images.others);
+
+    // The members do not need the rest, so it comes after everything about them is decided.
+    let applier = managed.map(|group| operator.applier(group));
+    let mut extras = companion::converge::reconcile(cache, object, applier.as_ref().zip(policy), now).await;
+    if let Some(applier) = &applier {
+        inherit::reconcile(applier, inherit::can_pay(&status, &lines), &mut extras).await;
+    }
+    if let Some(policy) = policy.filter(|_| policy_file.is_some() && !is_disabled) {
+        extras.errors.extend(companion::converge::deliver_policy(&operator, object, policy).await.err());
+    }
+    let wait = next_look(&facts).into_iter().chain(extras.look_again()).min();
+    outcome.errors.extend(extras.errors);
+    status::append(&mut status, extras.conditions, &facts);
     if !operator.report(&found, facts.old, &status).await? {
         return Ok(Action::requeue(LOOK_AGAIN));
     }
@@ -127,7 +142,7 @@ pub(crate) async fn reconcile_group(
         .filter_map(|line| pods.get(&line.status.name))
         .for_each(|pod| cache.signers.ask_now(pod));
     // The error with the shortest delay decides when to try again, unless the group waits for something else too.
-    match (next_look(&facts), outcome.errors.into_iter().min_by_key(|error| error.class().wait(1))) {
+    match (wait, outcome.errors.into_iter().min_by_key(|error| error.class().wait(1))) {
         (Some(wait), error) => {
             error.inspect(|error| operator.note_failure(&key, error, wait));
             Ok(Action::requeue(wait))
@@ -238,7 +253,10 @@ impl Operator {
     }
 
     fn observe(&self, object: &SignerGroup, pods: &BTreeMap<String, Pod>) -> Observed {
-        let ports = pods.values().filter_map(|pod| pod.annotations().get(KASPA_PORTS));
+        let ports = |annotation: &str| {
+            let lists = pods.values().filter_map(|pod| pod.annotations().get(annotation));
+            lists.flat_map(|list| list.split(',')).filter_map(|port| port.parse::<u16>().ok()).collect()
+        };
         // A member that is not ready may be the one that is cut off, so it counts only if none is ready.
         let is_any_ready = pods.values().any(crate::group::pod::is_ready);
         let asked = pods.values().filter(|pod| crate::group::pod::is_ready(pod) || !is_any_ready);
@@ -248,10 +266,8 @@ impl Operator {
             member.remote.is_some() && reports.iter().all(|able| able.contains(&member.name))
         };
         Observed {
-            kaspa_ports: ports
-                .flat_map(|list| list.split(','))
-                .filter_map(|port| port.parse().ok())
-                .collect(),
+            kaspa_ports: ports(KASPA_PORTS),
+            vault_ports: ports(VAULT_PORT),
             remote_able: (!reports.is_empty()).then(|| object.spec.members.iter().filter(is_able).count()),
             ..Observed::default()
         }
@@ -270,8 +286,7 @@ impl Operator {
         if !outcome.held_back.is_empty() {
             return None;
         }
-        if outcome.has_new_templates
-            || !self.cache.objects(Kind::StatefulSet, &Key::of(object)).iter().all(members::is_seen)
+        if outcome.has_new_templates || !self.cache.member_sets(&Key::of(object)).iter().all(members::is_seen)
         {
             return Some(Step::Written);
         }

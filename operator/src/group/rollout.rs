@@ -66,7 +66,9 @@ pub fn next(lines: &[Line], terms: Terms<'_>, now: Timestamp) -> Step {
     let may_go = |line: &Line| {
         has_turn(line) || unproven.iter().all(|other| is_all_down && would_help(line.pod, other.pod))
     };
-    if let Some(line) = outdated.iter().find(|line| is_broken(line) && may_go(line)) {
+    let broken = outdated.iter().filter(|line| is_broken(line) && may_go(line));
+    // A signer that runs has its keys, and may not get them again while Vault is down.
+    if let Some(line) = broken.min_by_key(|line| (!has_turn(line), line.pod.runs)) {
         return Step::Replace(name(line));
     }
     if has_turn(first) && !first.status.ready && !unproven.is_empty() {
@@ -146,6 +148,15 @@ mod tests {
             })
             .collect();
         next(&lines, Terms { needed_here, updating, deadline_seconds: DEADLINE_SECONDS }, ago(0))
+    }
+
+    #[test]
+    fn a_member_without_its_keys_is_replaced_before_a_broken_one_that_has_them() {
+        let (has_keys, waits) = (unready(true, 60), PodFacts { runs: false, ..unready(true, 60) });
+
+        let next = step(2, &[Some(has_keys), Some(ready(true, 60)), Some(waits)]);
+
+        assert_eq!(next, Step::Replace("gamma".to_owned()));
     }
 
     #[test]

@@ -1,7 +1,7 @@
 //! Checks a SignerGroup and its GroupPolicy. The result is a [`ValidGroup`], or a list of everything that is wrong.
 //! These are pure functions.
 
-mod member;
+pub(crate) mod member;
 #[cfg(test)]
 mod signed_tests;
 #[cfg(test)]
@@ -29,7 +29,7 @@ use k8s_openapi::apimachinery::pkg::apis::meta::v1::OwnerReference;
 use kube::{Resource, ResourceExt, core::error_boundary::InvalidObject};
 
 pub use self::member::{Local, Place, Resources, Storage, ValidMember};
-use crate::SignerImages;
+use crate::{SignerImages, group::companion::role::Role};
 use std::{collections::BTreeMap, num::NonZeroU32};
 
 /// The same maximum as that of `RateLimitSpec` in `crds/src/group.rs`.
@@ -82,6 +82,10 @@ pub struct ValidGroup {
     pub audit: AuditConfig,
     /// Any text. It is part of the hash of each pod template, so a change restarts the members.
     pub restart_revision: Option<String>,
+    /// Whether it declares a backup, a relayer or a forwarder. Each of them is checked separately.
+    pub has_companions: bool,
+    /// The names of the earlier groups whose API Services it takes over.
+    pub inherited_services: Vec<String>,
 }
 
 /// Limits for the requests from one client address.
@@ -171,6 +175,8 @@ pub fn validate(
             log: log(spec.log.unwrap_or_default()),
             audit: audit(spec.audit.unwrap_or_default()),
             restart_revision: spec.restart_revision.clone(),
+            has_companions: Role::all().any(|role| role.settings(spec).is_some()),
+            inherited_services: spec.api.inherit_services.clone(),
         }),
         (_, _, _) => Err(problems.0),
     }

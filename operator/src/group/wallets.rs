@@ -1,23 +1,35 @@
 //! Knows which SignerGroup has which wallet. Two groups with the same keys would run every member twice, each copy with
 //! its own store, and could pay an event twice. So a wallet belongs to the group that came first, in any namespace.
 
-use std::{collections::BTreeMap, sync::Mutex};
+use std::{
+    collections::BTreeMap,
+    sync::{
+        Mutex,
+        atomic::{AtomicU64, Ordering},
+    },
+};
 
 use igra_crds::{ConditionStatus, ConditionType, SignerGroup, SignerGroupSpec};
 use igra_group::{Digest, Group};
 
 use crate::{
-    cluster::cache::found::{FoundGroup, Key},
+    cluster::cache::{
+        found::{FoundGroup, Key},
+        index::Index,
+    },
     group::validate,
     locked,
 };
 
 /// Follows the watches of SignerGroups, so that a reconcile does not have to compute the wallets of all groups.
 #[derive(Default)]
-pub(crate) struct Wallets(Mutex<BTreeMap<Key, Holder>>);
+pub(crate) struct Wallets {
+    holders: Mutex<BTreeMap<Key, Holder>>,
+    by_wallet: Index<Digest>,
+    arrivals: AtomicU64,
+}
 
 struct Holder {
-    wallet: Digest,
     uid: Option<String>,
     seniority: Seniority,
 }
@@ -42,9 +54,10 @@ pub(crate) fn wallet_of(group: &Group) -> Digest {
 impl Wallets {
     /// Notes a group that has changed or is gone. A group that cannot be read keeps the wallet that it was known to have.
     pub fn note(&self, key: &Key, found: Option<&FoundGroup>) {
-        let mut holders = locked(&self.0);
+        let mut holders = locked(&self.holders);
         let Some(found) = found else {
             holders.remove(key);
+            self.by_wallet.set(key, None);
             return;
         };
         let Ok(group) = &found.0 else { return };
@@ -64,15 +77,16 @@ impl Wallets {
         let seniority = Seniority {
             created: group.metadata.creation_timestamp.as_ref().map(|time| time.0.as_second()),
             never_valid: !is_valid,
-            arrival: holders.values().map(|holder| holder.seniority.arrival + 1).max().unwrap_or_default(),
+            arrival: self.arrivals.fetch_add(1, Ordering::Relaxed),
         };
-        holders.insert(key.clone(), Holder { wallet, uid: group.metadata.uid.clone(), seniority });
+        self.by_wallet.set(key, Some(wallet));
+        holders.insert(key.clone(), Holder { uid: group.metadata.uid.clone(), seniority });
     }
 
     /// The group that has this wallet, as `namespace/name`, if it is another one.
     pub fn taken_by(&self, wallet: Digest, object: &SignerGroup) -> Option<String> {
-        let holders = locked(&self.0);
-        let same = holders.iter().filter(|(_, holder)| holder.wallet == wallet);
+        let holders = locked(&self.holders);
+        let same = self.by_wallet.with(&wallet).into_iter().filter_map(|key| holders.get_key_value(&key));
         let (key, first) = same.min_by_key(|(_, holder)| &holder.seniority)?;
         (first.uid != object.metadata.uid).then(|| key.to_string())
     }

@@ -13,7 +13,7 @@ use kube::Resource;
 
 use crate::{
     cluster::cache::found::{FoundGroup, Key},
-    group::suspended::is_suspended,
+    group::{companion::role::Role, suspended::is_suspended},
 };
 
 /// A number for each group.
@@ -26,6 +26,8 @@ pub(crate) struct Facts {
     pub running: ByGroup,
     /// 1 if the operator refuses the group or its policy, and 0 if not.
     pub refused: ByGroup,
+    /// Whether the condition of each declared companion is True. Suspended groups are left out.
+    pub companions: Vec<(Key, Role, bool)>,
 }
 
 /// `running` has the group and the member of each signer that runs.
@@ -34,7 +36,12 @@ pub(crate) fn facts(groups: &[Arc<FoundGroup>], running: &BTreeSet<(Key, String)
     for found in groups.iter().filter(|group| group.meta().deletion_timestamp.is_none()) {
         let key = Key::of(&**found);
         facts.refused.insert(key.clone(), i64::from(found.0.as_ref().ok().is_none_or(is_refused)));
-        let Ok(SignerGroup { spec, .. }) = &found.0 else { continue };
+        let Ok(SignerGroup { spec, status, .. }) = &found.0 else { continue };
+        for role in Role::all().filter(|role| role.settings(spec).is_some() && !spec.suspend) {
+            let is_ready =
+                status.as_ref().is_some_and(|status| status.has(role.condition(), ConditionStatus::True));
+            facts.companions.push((key.clone(), role, is_ready));
+        }
         for member in &spec.members {
             if member.local.is_some() && !is_suspended(spec, &member.name) {
                 let runs = running.contains(&(key.clone(), member.name.clone()));
@@ -100,6 +107,24 @@ mod tests {
                 format!("igra_operator_group_refused{{group=\"treasury\",namespace=\"money\"}} {refused}");
             assert_eq!(line("igra_operator_group_refused", group, &[]), Some(expected));
         }
+    }
+
+    #[test]
+    fn a_declared_companion_that_never_started_is_seen_unless_it_is_suspended() {
+        let shown = |suspend: bool| {
+            let group = samples::group(|group| {
+                group["spec"]["forwarder"] = json!({"accounts": 1});
+                group["spec"]["suspend"] = json!(suspend);
+            });
+            line("igra_operator_companion_ready", group, &[])
+        };
+
+        assert!(
+            shown(false)
+                .unwrap()
+                .ends_with(r#"{companion="forwarder",group="treasury",namespace="money"} 0"#)
+        );
+        assert_eq!(shown(true), None);
     }
 
     #[tokio::test]

@@ -60,9 +60,8 @@ impl<K: Resource + Serialize + DeserializeOwned> Packed<K> {
     /// The objects with a group's label. Their names begin with the group's name.
     pub fn keys_of(&self, group: &Key) -> Vec<Key> {
         let entries = locked(&self.entries);
-        let named = entries
-            .range(group..)
-            .take_while(|(key, _)| key.namespace == group.namespace && key.name.starts_with(&group.name));
+        // A slash sorts after a dash and a dot, and before digits and letters. So `g1` does not look at `g10`.
+        let named = entries.range(group.clone()..group.sibling(&format!("{}/", group.name)));
         named.filter(|(_, entry)| *entry.group == group.name).map(|(key, _)| key.clone()).collect()
     }
 

@@ -23,6 +23,7 @@ pub(super) const CONFIG_FILE: &str = "config.yaml";
 pub(super) const KEYS_DIR: &str = "/etc/igra/keys";
 pub(super) const PASSWORD_DIR: &str = "/etc/igra/password";
 pub(super) const TOKENS_DIR: &str = "/etc/igra/tokens";
+pub(super) const VAULT_DIR: &str = "/etc/igra/vault";
 pub(crate) const TLS_VOLUME: &str = "tls";
 pub(super) const TLS_DIR: &str = "/etc/igra/tls";
 /// The keys of a Secret of the type `kubernetes.io/tls`.
@@ -97,6 +98,7 @@ fn config(group: &ValidGroup, member: &ValidMember, local: &Local, observed: &Ob
     config.admin.listen = any(names::ADMIN_PORT);
     config.keys.password_file =
         local.password_secret.as_ref().map(|_| format!("{PASSWORD_DIR}/{PASSWORD_FILE}").into());
+    config.keys.vault = local.vault.clone();
     config.policy_file = POLICY_FILE.into();
     if group.tokens_secret.is_some() {
         config.api.auth = Auth::Tokens;

@@ -10,3 +10,7 @@ pub const MANAGED_BY: &str = "igra-operator";
 pub const GROUP_LABEL: &str = "igra.dev/group";
 /// Label with the name of the member to which an object belongs. Objects of the whole group lack it.
 pub const MEMBER_LABEL: &str = "igra.dev/member";
+/// Label with the kind of the companion to which an object belongs.
+pub(crate) const COMPANION_LABEL: &str = "igra.dev/companion";
+/// The end of an API Service's name. Its group label differs from the rest of the name if a successor has inherited it.
+pub(crate) const API_SERVICE_SUFFIX: &str = "-api";

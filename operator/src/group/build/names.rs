@@ -5,7 +5,8 @@ use std::collections::BTreeMap;
 
 use igra_config::HostPort;
 
-use crate::group::validate::ValidGroup;
+use super::labels::{API_SERVICE_SUFFIX, COMPANION_LABEL};
+use crate::group::{companion::role::Role, validate::ValidGroup};
 
 /// Annotation of pod templates and pods: a hash of everything that the operator wants a pod to be.
 pub const TEMPLATE: &str = "igra.dev/template";
@@ -15,10 +16,13 @@ pub const START_CONFIG: &str = "igra.dev/start-config";
 pub const WALLET: &str = "igra.dev/wallet";
 /// Annotation of pods: the ports of their Kaspa nodes, with commas between them.
 pub const KASPA_PORTS: &str = "igra.dev/kaspa-ports";
+/// Annotation of pods: the port of their Vault, if they have one.
+pub(crate) const VAULT_PORT: &str = "igra.dev/vault-port";
 /// Annotation of a claim that somebody else made. It hands the claim to the group with this name.
 pub const ADOPT: &str = "igra.dev/adopt";
 /// The name of the container that runs the signer in a member's pod.
 pub const SIGNER_CONTAINER: &str = "signer";
+pub(crate) const COMPANION_CONTAINER: &str = "companion";
 /// The port for health and metrics.
 pub const ADMIN_PORT: u16 = igra_config::defaults::ADMIN_PORT;
 /// The name of the API's port, in the pods and in the Service.
@@ -51,15 +55,18 @@ pub(super) fn gossip_service_name(group: &str) -> String {
 }
 
 pub(super) fn api_service_name(group: &str) -> String {
-    format!("{group}-api")
+    format!("{group}{API_SERVICE_SUFFIX}")
 }
 
 /// The gossip address of a local member's pod inside the cluster. The resolver's search list adds the cluster's domain.
 pub fn pod_dns_name(group: &ValidGroup, member: &str) -> HostPort {
-    let set = set_name(&group.name, member);
-    let service = gossip_service_name(&group.name);
-    let text = format!("{set}-0.{service}.{}.svc:{}", group.namespace, group.gossip_port);
+    let text = format!("{}.{}.svc:{}", pod_host(&group.name, member), group.namespace, group.gossip_port);
     text.parse().expect("names that were checked make a DNS name")
+}
+
+/// The host name of a local member's pod inside its namespace.
+pub(super) fn pod_host(group: &str, member: &str) -> String {
+    format!("{}-0.{}", set_name(group, member), gossip_service_name(group))
 }
 
 /// Labels of objects that belong to the whole group.
@@ -89,4 +96,18 @@ pub(super) fn member_selector(group: &str, member: &str) -> BTreeMap<String, Str
     let mut selector = pod_selector(group);
     selector.insert(MEMBER_LABEL.to_owned(), member.to_owned());
     selector
+}
+
+/// Selects the pods of all companions.
+pub(super) fn companions_selector(group: &str) -> BTreeMap<String, String> {
+    let mut selector = group_labels(group);
+    selector.insert(NAME_LABEL.to_owned(), "igra-companion".to_owned());
+    selector
+}
+
+/// Labels of a companion's objects. They also select its pod.
+pub(super) fn companion_labels(group: &str, role: Role) -> BTreeMap<String, String> {
+    let mut labels = companions_selector(group);
+    labels.insert(COMPANION_LABEL.to_owned(), role.to_string());
+    labels
 }

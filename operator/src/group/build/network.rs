@@ -12,7 +12,7 @@ use k8s_openapi::{
 use super::{
     names,
     object::{Observed, owned},
-    set::selector,
+    workload::selector,
 };
 use crate::group::validate::{Local, ValidGroup, ValidMember};
 
@@ -36,10 +36,10 @@ pub(super) fn gossip_service(group: &ValidGroup) -> Service {
 }
 
 /// The Service of the API. It leads to the members that are ready.
-pub(super) fn api_service(group: &ValidGroup) -> Service {
+pub(super) fn api_service(group: &ValidGroup, name: String) -> Service {
     let port = port(names::API_PORT_NAME, "TCP", group.api_port);
     let spec = ServiceSpec { ports: Some(vec![port]), ..ServiceSpec::default() };
-    service(group, names::api_service_name(&group.name), spec)
+    service(group, name, spec)
 }
 
 /// The Service through which members in other clusters reach one local member, also before it is ready.
@@ -93,7 +93,7 @@ fn service(group: &ValidGroup, name: String, spec: ServiceSpec) -> Service {
     }
 }
 
-fn port(name: &str, protocol: &str, port: u16) -> ServicePort {
+pub(super) fn port(name: &str, protocol: &str, port: u16) -> ServicePort {
     ServicePort {
         name: Some(name.to_owned()),
         protocol: Some(protocol.to_owned()),

@@ -15,6 +15,8 @@ pub struct Observed {
     pub remote_able: Option<usize>,
     /// Whether IPv6 is the first family of the cluster. Probes and DNS then use only the IPv6 address of a pod.
     pub is_ipv6: bool,
+    /// The ports of the Vault servers that the pods use. A pod with older settings needs its own when its signer restarts.
+    pub vault_ports: BTreeSet<u16>,
 }
 
 /// Metadata of an object that is deleted with the group.

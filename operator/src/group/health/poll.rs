@@ -1,5 +1,6 @@
 //! Knows the pods of all signers, and asks each running one for its health: after every change of its pod, and then
-//! regularly. This happens outside of reconciles, so a signer that does not answer delays no group.
+//! regularly. This happens outside of reconciles, so a signer that does not answer delays no group. Companions
+//! report their health in the same form, and are asked in the same way.
 
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -20,12 +21,13 @@ use tokio::{
 use crate::{
     cluster::cache::{
         found::{FoundGroup, Key},
+        index::Index,
         resources::Resources,
     },
     group::{
         build::{ADMIN_PORT, GROUP_LABEL, MEMBER_LABEL, WALLET},
         health::Health,
-        pod::{is_ready, is_running, signer},
+        pod::{is_ready, is_running, main_container},
     },
     locked,
 };
@@ -43,6 +45,7 @@ const AT_ONCE: usize = 64;
 
 pub(crate) struct Signers {
     pods: Mutex<BTreeMap<Key, SignerPod>>,
+    by_wallet: Index<String>,
     groups: Arc<Resources<FoundGroup>>,
     permits: Arc<Semaphore>,
 }
@@ -50,7 +53,6 @@ pub(crate) struct Signers {
 struct SignerPod {
     group: Key,
     member: String,
-    wallet: Option<String>,
     ready_since: Option<Timestamp>,
     /// `None` if its container does not run.
     running: Option<Running>,
@@ -91,7 +93,12 @@ enum Heard {
 
 impl Signers {
     pub fn new(groups: Arc<Resources<FoundGroup>>) -> Self {
-        Self { pods: Mutex::default(), groups, permits: Arc::new(Semaphore::new(AT_ONCE)) }
+        Self {
+            pods: Mutex::default(),
+            by_wallet: Index::default(),
+            groups,
+            permits: Arc::new(Semaphore::new(AT_ONCE)),
+        }
     }
 
     /// Notes a pod that has changed or is gone.
@@ -99,6 +106,7 @@ impl Signers {
         let mut pods = locked(&self.pods);
         let (before, ready_since) =
             pods.remove(key).map(|known| (known.running, known.ready_since)).unwrap_or_default();
+        self.by_wallet.set(key, pod.and_then(|pod| pod.annotations().get(WALLET).cloned()));
         let Some(pod) = pod else { return };
         let label = |name| pod.labels().get(name).cloned().unwrap_or_default();
         let group = key.sibling(&label(GROUP_LABEL));
@@ -108,11 +116,7 @@ impl Signers {
                 .unwrap_or_else(|| self.follow(process, group.clone()))
         });
         let ready_since = is_ready(pod).then(|| ready_since.unwrap_or_else(Timestamp::now));
-        let wallet = pod.annotations().get(WALLET).cloned();
-        pods.insert(
-            key.clone(),
-            SignerPod { group, member: label(MEMBER_LABEL), wallet, ready_since, running },
-        );
+        pods.insert(key.clone(), SignerPod { group, member: label(MEMBER_LABEL), ready_since, running });
     }
 
     /// Since when this operator has seen the pod ready. The time in the pod is from another machine's clock.
@@ -141,8 +145,9 @@ impl Signers {
 
     /// A pod of another group that signs for this wallet. That group may be deleted already.
     pub fn foreign_pod(&self, wallet: &str, group: &Key) -> Option<Key> {
-        let is_foreign = |pod: &SignerPod| pod.wallet.as_deref() == Some(wallet) && pod.group != *group;
-        locked(&self.pods).iter().find(|(_, pod)| is_foreign(pod)).map(|(key, _)| key.clone())
+        let pods = locked(&self.pods);
+        let is_foreign = |key: &Key| pods.get(key).is_some_and(|pod| pod.group != *group);
+        self.by_wallet.with(&wallet.to_owned()).into_iter().find(is_foreign)
     }
 
     /// The group and the member of each signer that runs.
@@ -224,5 +229,9 @@ impl Heard {
 
 fn process(pod: &Pod) -> Option<Process> {
     let address = SocketAddr::new(pod.status.as_ref()?.pod_ip.as_ref()?.parse().ok()?, ADMIN_PORT);
-    is_running(pod).then_some(Process { pod_uid: pod.uid()?, restarts: signer(pod)?.restart_count, address })
+    is_running(pod).then_some(Process {
+        pod_uid: pod.uid()?,
+        restarts: main_container(pod)?.restart_count,
+        address,
+    })
 }

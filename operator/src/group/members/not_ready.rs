@@ -6,19 +6,19 @@ use k8s_openapi::{
 };
 use serde_json::Value;
 
-use crate::group::pod::{PATIENCE_SECONDS, condition, signer};
+use crate::group::pod::{PATIENCE_SECONDS, condition, main_container};
 
 pub(super) fn is_creating(pod: &Pod) -> bool {
-    signer(pod)
+    main_container(pod)
         .and_then(|signer| waiting(signer.state.as_ref()))
         .is_some_and(|(reason, _)| reason == "ContainerCreating")
 }
 
-pub(super) fn why_not_ready(pod: &Pod, secrets: &[Option<&str>], now: Timestamp) -> String {
+pub(crate) fn why_not_ready(pod: &Pod, secrets: &[Option<&str>], now: Timestamp) -> String {
     if pod.metadata.deletion_timestamp.is_some() {
         return "its pod is being deleted".to_owned();
     }
-    let Some(signer) = signer(pod) else {
+    let Some(signer) = main_container(pod) else {
         return not_scheduled(pod);
     };
     match (waiting(signer.state.as_ref()), ended(signer)) {
@@ -49,6 +49,9 @@ fn creating(pod: &Pod, secrets: &[Option<&str>], now: Timestamp) -> String {
         return "its container is being created".to_owned();
     }
     let names: Vec<String> = secrets.iter().flatten().map(|name| format!("Secret {name}")).collect();
+    if names.is_empty() {
+        return "waiting for its volumes to be mounted: see the pod's Events".to_owned();
+    }
     format!("waiting for {} or its PVC to be mounted: see the pod's Events", names.join(", "))
 }
 

@@ -66,6 +66,7 @@ fn is_warning(condition: &Condition, old: Option<&SignerGroupStatus>, new: &Sign
     [ConditionType::Valid, ConditionType::Synced, ConditionType::Progressing].into_iter().any(fails)
         || [
             Reason::Frozen,
+            Reason::Failing,
             Reason::PolicyRefused,
             Reason::TokensRefused,
             Reason::MembersQuarantined,

@@ -1,6 +1,6 @@
 //! Checks the members of a group: their names and transport ids, where each one runs, and what a local member needs.
 
-use igra_config::HostPort;
+use igra_config::{HostPort, VaultSettings};
 use igra_crds::{
     KaspaNodeSpec, LocalMember, MEMBER_NAME_MAX, MemberExpose, MemberSpec, MemberStorage, PodSettings,
     RESERVED_MEMBER_NAMES, ResourceAmounts, ResourcesSpec, SignerGroupSpec, StorageSpec,
@@ -57,6 +57,8 @@ pub struct Local {
     pub expose: MemberExpose,
     /// Whether the member or the whole group has `suspend`.
     pub suspended: bool,
+    /// `None` if no Vault unwraps its keys.
+    pub vault: Option<VaultSettings>,
 }
 
 /// Quantities by resource name, in the form of the API server.
@@ -158,6 +160,7 @@ fn local(
     let LocalMember {
         key_secret_ref,
         key_password_secret_ref,
+        vault,
         kaspa_node,
         resources,
         storage,
@@ -190,6 +193,10 @@ fn local(
              field",
         );
     }
+    let vault = vault.clone().map(VaultSettings::from);
+    if let Some(Err(problem)) = vault.as_ref().map(VaultSettings::check) {
+        problems.spec(format!("{field}.vault.{}", problem.key), problem.what);
+    }
     Some(Local {
         key_secret: key_secret_ref.name.clone(),
         password_secret: key_password_secret_ref.clone().map(|secret| secret.name),
@@ -199,6 +206,7 @@ fn local(
         pod: Box::new(pod),
         expose: expose.clone().unwrap_or_default(),
         suspended: *suspend || spec.suspend,
+        vault,
     })
 }
 
@@ -218,7 +226,7 @@ const LEAST_MEMORY: &str = "8Mi";
 const DEFAULT_REQUESTS: [(&str, &str); 2] = [("cpu", "50m"), ("memory", "64Mi")];
 const DEFAULT_LIMITS: [(&str, &str); 1] = [("memory", "512Mi")];
 
-fn resources(given: &ResourcesSpec, field: &str, problems: &mut Problems) -> Resources {
+pub(crate) fn resources(given: &ResourcesSpec, field: &str, problems: &mut Problems) -> Resources {
     let ResourcesSpec { requests, limits } = given;
     let mut amounts = |given: &Option<ResourceAmounts>, part: &str| {
         let ResourceAmounts { cpu, memory } = given.clone().unwrap_or_default();

@@ -1,0 +1,163 @@
+//! The workloads that run beside a group's members: backups, the bridge relayer and the deposit forwarder.
+
+use kube::KubeSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::{KaspaNodeSpec, LocalRef, ResourcesSpec, bridges::EVM_ADDRESS, rules};
+
+const HTTP_URL: &str = r"^https?://[^\s@]+$";
+
+/// Regular backups of a group to an S3 bucket.
+#[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[non_exhaustive]
+pub struct BackupSpec {
+    /// The backup location, as `s3://BUCKET/PREFIX`. Each group gets its own subdirectory.
+    #[schemars(length(max = 512), pattern(r"^s3://[^\s/]+(/\S*)?$"))]
+    pub to: String,
+    /// The time between two backups, for example `30m`. Keep it well below a Kaspa node's pruning window of about 30
+    /// hours. Defaults to `1h`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 20))]
+    #[x_kube(validation = rules::duration("every"))]
+    pub every: Option<String>,
+    /// How many backups to keep. Each contains the full payment history. Audit logs are never deleted. Defaults to 48.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 1_000_000))]
+    pub keep: Option<u32>,
+    /// The S3 server and the credentials for it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub s3: Option<S3Spec>,
+    /// The settings that every companion has.
+    #[serde(flatten)]
+    pub companion: CompanionSpec,
+}
+
+/// The relayer, which delivers the messages of a Hyperlane bridge to a group.
+#[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct RelayerSpec {
+    /// The name of a `hyperlane` source in the group's policy. The relayer uses its `treeHook`, `sender` and
+    /// `destination`.
+    #[schemars(length(min = 1, max = 64))]
+    pub source: String,
+    /// The address of the Mailbox contract on the origin chain.
+    #[schemars(length(max = 42), pattern(EVM_ADDRESS))]
+    pub mailbox: String,
+    /// A block before the bridge's first message. A relayer without saved state starts to read there.
+    #[schemars(range(min = 0))]
+    pub from_block: u64,
+    /// The location of each validator's checkpoints: an HTTP URL, `s3://BUCKET/REGION/FOLDER` or `gs://BUCKET/FOLDER`.
+    #[schemars(length(min = 1, max = 50), inner(length(max = 512), pattern(r"^(https?|s3|gs)://\S+$")))]
+    pub checkpoints: Vec<String>,
+    /// The Secret whose key `ORIGIN_RPC` holds the URL of a node of the origin chain. If the URL's port is not 443, add
+    /// it to `egressPorts`.
+    pub origin_secret_ref: LocalRef,
+    /// How many blocks must follow a message before it is delivered. No reorganisation may ever be this deep. By
+    /// default the relayer waits until the message's block is finalized.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 0))]
+    pub depth: Option<u64>,
+    /// The maximum number of calls per second to the origin chain's node. Defaults to 5.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 1_000_000))]
+    pub calls_per_second: Option<u32>,
+    /// The maximum number of blocks per call. Defaults to 2000.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 1_000_000_000))]
+    pub max_blocks: Option<u32>,
+    /// How long the relayer waits when there is nothing to do. Defaults to `2s`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 20))]
+    #[x_kube(validation = rules::duration("poll"))]
+    pub poll: Option<String>,
+    /// The ids of messages to skip. Each must be cancelled, permanently unpayable, or reverted on the origin chain.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 5000), inner(length(max = 66), pattern("^(0x)?[0-9a-fA-F]{64}$")))]
+    pub dismiss: Vec<String>,
+    /// Set to false only while a member's signer lacks the method `hyperlane.proof`. The relayer then believes a single
+    /// member that reports an unknown message. Defaults to true.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub require_proofs: Option<bool>,
+    /// The S3 server and the credentials, for checkpoints in a private bucket.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub s3: Option<S3Spec>,
+    /// The API URL of each member that runs in another cluster. The relayer sends its token to these URLs.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 15), inner(length(max = 512), pattern(HTTP_URL)))]
+    pub remote_urls: Vec<String>,
+    /// The settings that every companion has.
+    #[serde(flatten)]
+    pub companion: CompanionSpec,
+}
+
+/// The forwarder, which moves deposits from their deposit addresses to a group.
+#[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct ForwarderSpec {
+    /// How many accounts you have, from account 0. A tenth more, and at least 1000 more, are forwarded as a margin.
+    #[schemars(range(min = 1, max = 100_000_000))]
+    pub accounts: u32,
+    /// The Kaspa nodes of the forwarder. Defaults to those of the local members.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub kaspa_node: Option<KaspaNodeSpec>,
+    /// The API URL of each member that runs in another cluster. The forwarder sends its token to these URLs.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 15), inner(length(max = 512), pattern(HTTP_URL)))]
+    pub remote_urls: Vec<String>,
+    /// The settings that every companion has.
+    #[serde(flatten)]
+    pub companion: CompanionSpec,
+}
+
+/// The settings that every companion has.
+#[derive(KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct CompanionSpec {
+    /// The Secret whose key `api.token` holds a token for the group's API. The token needs the role `read`, and the
+    /// relayer's also needs `submit`. Required unless `spec.api.auth` is `none`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub token_secret_ref: Option<LocalRef>,
+    /// The CPU and memory requests and limits of the pod. The defaults are the same as for `spec.resources`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub resources: Option<ResourcesSpec>,
+    /// Additional TCP ports to which the pod's NetworkPolicy allows connections. List the port of any URL that is in a
+    /// Secret, because the operator cannot read it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 16), inner(range(min = 1, max = 65535)))]
+    pub egress_ports: Vec<u16>,
+}
+
+/// An S3 server and the credentials for it.
+#[derive(KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[x_kube(validation = rules::credentials_or_role())]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct S3Spec {
+    /// The Secret with the keys `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`. It may also have `AWS_SESSION_TOKEN`,
+    /// `AWS_REGION`, `AWS_ENDPOINT_URL` and `AWS_CHECKSUM_ALGORITHM`. Delete the pod after you change the Secret.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub credentials_secret_ref: Option<LocalRef>,
+    /// For workload identity, instead of `credentialsSecretRef`: the IAM role that the pod assumes with a token of its
+    /// ServiceAccount. The token's audience is `sts.amazonaws.com`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 2048), pattern(r"^arn:\S+$"))]
+    pub role_arn: Option<String>,
+    /// The URL of a server other than Amazon's. Replaces `AWS_ENDPOINT_URL` of the Secret.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 512), pattern(HTTP_URL))]
+    pub endpoint: Option<String>,
+    /// The bucket's region. Replaces `AWS_REGION` of the Secret.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 64), pattern("^[-_a-zA-Z0-9]+$"))]
+    pub region: Option<String>,
+    /// Set to true to send a SHA-256 checksum with each upload, which a bucket with Object Lock requires.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub checksum: Option<bool>,
+    /// The PEM certificate of the server's private CA. Public CAs are always trusted.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(min = 1, max = 16384))]
+    pub ca: Option<String>,
+}

@@ -1,0 +1,13 @@
+//! Runs a group's companions: workloads that use the members' API and hold no key.
+//!
+//! `describe` turns a field of the SignerGroup into a [`description::Companion`], `build::companion` builds its objects,
+//! `converge` writes them, and `status` decides its condition. Only `role` and `describe` know how companions differ.
+//! A companion that is invalid or fails shows in its own condition, and never holds up the members.
+
+pub(crate) mod converge;
+pub(crate) mod describe;
+pub(crate) mod description;
+pub(crate) mod role;
+mod status;
+#[cfg(test)]
+mod tests;

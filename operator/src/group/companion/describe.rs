@@ -1,0 +1,188 @@
+//! Checks `spec.backup`, `spec.relayer` and `spec.forwarder`, and turns each into a [`Companion`]. These are pure
+//! functions.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use igra_config::{HexBytes, SourceKind};
+use igra_crds::{
+    BackupSpec, CompanionSpec, ForwarderSpec, GroupPolicy, RelayerSpec, S3Spec, SignerGroup, StorageSpec,
+    convert::problems::Problems,
+};
+use kube::{Resource, ResourceExt};
+use serde::Serialize;
+use serde_json::json;
+
+use super::{
+    description::{Companion, File, S3_CA_FILE, TOKEN_FILE, Variable},
+    role::Role,
+};
+use crate::group::{
+    ports::{HTTPS_PORT, port_of},
+    validate::{Problem, Storage, ValidGroup, member},
+};
+
+const GROUP_MANIFEST: &str = "group.yaml";
+/// It differs from the members' `policy.yaml`, which the operator finds by that name.
+pub(crate) const POLICY_MANIFEST: &str = "grouppolicy.yaml";
+const BACKUP_EVERY: &str = "1h";
+const BACKUPS_KEPT: u32 = 48;
+const RELAYER_STORAGE: &str = "1Gi";
+
+/// `None` if the group does not declare this companion.
+pub(crate) fn describe(
+    role: Role,
+    object: &SignerGroup,
+    policy: &GroupPolicy,
+    group: &ValidGroup,
+) -> Option<Result<Companion, Vec<Problem>>> {
+    let spec = &object.spec;
+    let mut draft = Draft::new(role, role.settings(spec)?, object, group);
+    match role {
+        Role::Backup => draft.backup(spec.backup.as_ref()?, policy),
+        Role::Relayer => draft.relayer(spec.relayer.as_ref()?, &spec.storage),
+        Role::Forwarder => draft.forwarder(spec.forwarder.as_ref()?),
+    }
+    Some(if draft.problems.0.is_empty() { Ok(draft.companion) } else { Err(draft.problems.0) })
+}
+
+/// A resource without its status, for a companion, which has no access to the Kubernetes API.
+pub(crate) fn manifest<K: Resource<DynamicType = ()>>(object: &K, spec: &impl Serialize) -> String {
+    let metadata =
+        json!({"name": object.name_any(), "labels": object.labels(), "annotations": object.annotations()});
+    let whole =
+        json!({"apiVersion": K::api_version(&()), "kind": K::kind(&()), "metadata": metadata, "spec": spec});
+    serde_yaml::to_string(&whole).expect("JSON can be written as YAML")
+}
+
+struct Draft<'a> {
+    object: &'a SignerGroup,
+    group: &'a ValidGroup,
+    companion: Companion,
+    problems: Problems,
+}
+
+impl<'a> Draft<'a> {
+    fn new(role: Role, settings: &CompanionSpec, object: &'a SignerGroup, group: &'a ValidGroup) -> Self {
+        let mut problems = Problems::default();
+        let token_secret = settings.token_secret_ref.as_ref().map(|secret| secret.name.clone());
+        if token_secret.is_none() && group.tokens_secret.is_some() {
+            let what = format!(
+                "the group's API needs a token: create one with `igra token new`, and name a Secret that has it \
+                 under the key {TOKEN_FILE}"
+            );
+            problems.spec(format!("spec.{role}.tokenSecretRef"), what);
+        }
+        let resources = settings.resources.clone().unwrap_or_default();
+        let companion = Companion {
+            role,
+            args: Vec::new(),
+            variables: BTreeMap::new(),
+            files: BTreeMap::new(),
+            ports: settings.egress_ports.iter().copied().collect(),
+            token_secret,
+            role_arn: None,
+            storage: None,
+            resources: member::resources(&resources, &format!("spec.{role}.resources"), &mut problems),
+            pod: object.spec.pod.as_deref().cloned().unwrap_or_default(),
+            suspended: object.spec.suspend,
+            file_flags: Vec::new(),
+        };
+        Self { object, group, companion, problems }
+    }
+
+    fn backup(&mut self, spec: &BackupSpec, policy: &GroupPolicy) {
+        if self.group.local_members().next().is_none() {
+            self.problems.spec("spec.backup", "no member runs in this cluster: back up where one runs");
+        }
+        self.s3(&spec.s3.clone().unwrap_or_default());
+        let companion = &mut self.companion;
+        companion.flag("to", [&spec.to]);
+        companion.flag("keep", [spec.keep.unwrap_or(BACKUPS_KEPT)]);
+        companion.flag("every", [spec.every.as_deref().unwrap_or(BACKUP_EVERY)]);
+        companion.file("config", GROUP_MANIFEST, manifest(self.object, &self.object.spec));
+        companion.file("policy", POLICY_MANIFEST, manifest(policy, &policy.spec));
+    }
+
+    fn relayer(&mut self, spec: &RelayerSpec, storage: &StorageSpec) {
+        self.route(spec);
+        self.s3(&spec.s3.clone().unwrap_or_default());
+        self.urls("checkpoints", &spec.checkpoints);
+        self.urls("url", &spec.remote_urls);
+        let companion = &mut self.companion;
+        companion.flag("from-block", [spec.from_block]);
+        companion.flag("depth", spec.depth);
+        companion.flag("calls-per-second", spec.calls_per_second);
+        companion.flag("max-blocks", spec.max_blocks);
+        companion.flag("poll", &spec.poll);
+        companion.flag("dismiss", &spec.dismiss);
+        companion.args.extend(spec.require_proofs.unwrap_or(true).then(|| "--require-proofs".to_owned()));
+        let origin = Variable::Secret { name: spec.origin_secret_ref.name.clone(), optional: false };
+        companion.variables.insert("ORIGIN_RPC", origin);
+        companion.file_flags.push(("state", File::Data("relay.json")));
+        companion.storage = Some(Storage {
+            size: RELAYER_STORAGE.to_owned(),
+            class: storage.storage_class_name.clone(),
+            access_modes: vec![storage.access_mode.to_string()],
+        });
+    }
+
+    fn forwarder(&mut self, spec: &ForwarderSpec) {
+        let of_members = self.group.local_members().flat_map(|(_, local)| local.endpoints.clone());
+        let of_members = Vec::from_iter(BTreeSet::from_iter(of_members));
+        let nodes = spec.kaspa_node.as_ref().map_or(&of_members, |own| &own.endpoints);
+        if nodes.is_empty() {
+            self.problems
+                .spec("spec.forwarder.kaspaNode", "set this field, because no member runs in this cluster");
+        }
+        self.urls("node", nodes);
+        self.urls("url", &spec.remote_urls);
+        self.companion.flag("accounts", [spec.accounts]);
+        self.companion.flag("expect-address", [self.group.group.wallet().address()]);
+        self.companion.file("config", GROUP_MANIFEST, manifest(self.object, &self.object.spec));
+    }
+
+    /// Says which messages the relayer reads.
+    fn route(&mut self, spec: &RelayerSpec) {
+        match spec.mailbox.parse::<HexBytes<20>>() {
+            Ok(mailbox) => self.companion.flag("mailbox", [mailbox]),
+            Err(error) => self.problems.spec("spec.relayer.mailbox", error.to_string()),
+        }
+        let source = self.group.policy.sources.iter().find(|source| source.name == spec.source);
+        let Some(SourceKind::Hyperlane(source)) = source.map(|source| &source.kind) else {
+            let what = format!("the group's policy has no hyperlane source named {}", spec.source);
+            return self.problems.spec("spec.relayer.source", what);
+        };
+        // The policy pads an EVM address to 32 bytes.
+        self.companion.flag("tree-hook", source.tree_hook.0.last_chunk::<20>().copied().map(HexBytes));
+        self.companion.flag("sender", [source.sender]);
+        self.companion.flag("destination", [source.destination]);
+    }
+
+    fn s3(&mut self, spec: &S3Spec) {
+        let companion = &mut self.companion;
+        if let Some(secret) = &spec.credentials_secret_ref {
+            let from_secret = |key, optional| (key, Variable::Secret { name: secret.name.clone(), optional });
+            let required = ["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"];
+            let optional = ["AWS_SESSION_TOKEN", "AWS_REGION", "AWS_ENDPOINT_URL", "AWS_CHECKSUM_ALGORITHM"];
+            companion.variables.extend(required.map(|key| from_secret(key, false)));
+            companion.variables.extend(optional.map(|key| from_secret(key, true)));
+        }
+        for (name, text) in [
+            ("AWS_REGION", spec.region.as_deref()),
+            ("AWS_ENDPOINT_URL", spec.endpoint.as_deref()),
+            ("AWS_CHECKSUM_ALGORITHM", spec.checksum.unwrap_or_default().then_some("sha256")),
+        ] {
+            companion.variables.extend(text.map(|text| (name, Variable::Text(text.to_owned()))));
+        }
+        companion.role_arn = spec.role_arn.clone();
+        companion.files.extend(spec.ca.clone().map(|ca| (S3_CA_FILE, ca)));
+        companion.ports.insert(HTTPS_PORT);
+        companion.ports.extend(spec.endpoint.as_deref().and_then(port_of));
+    }
+
+    /// Passes the URLs, and opens their ports.
+    fn urls(&mut self, flag: &str, urls: &[String]) {
+        self.companion.flag(flag, urls);
+        self.companion.ports.extend(urls.iter().filter_map(|url| port_of(url)));
+    }
+}

@@ -1,0 +1,61 @@
+//! The kinds of companions, and the names of their objects.
+
+use igra_crds::{CompanionSpec, ConditionType, SignerGroupSpec};
+use strum::{Display, EnumString, VariantArray};
+
+/// Its text is the field in the SignerGroup, and the value of the label `igra.dev/companion`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Display, EnumString, VariantArray)]
+#[strum(serialize_all = "lowercase")]
+pub(crate) enum Role {
+    Backup,
+    Relayer,
+    Forwarder,
+}
+
+impl Role {
+    pub fn all() -> impl Iterator<Item = Self> {
+        Self::VARIANTS.iter().copied()
+    }
+
+    /// `None` if the group does not declare this companion.
+    pub fn settings(self, spec: &SignerGroupSpec) -> Option<&CompanionSpec> {
+        Some(match self {
+            Self::Backup => &spec.backup.as_ref()?.companion,
+            Self::Relayer => &spec.relayer.as_ref()?.companion,
+            Self::Forwarder => &spec.forwarder.as_ref()?.companion,
+        })
+    }
+
+    pub fn command(self) -> &'static [&'static str] {
+        match self {
+            Self::Backup => &["igra", "backup"],
+            Self::Relayer => &["igra", "relay"],
+            Self::Forwarder => &["igra", "deposits", "forward"],
+        }
+    }
+
+    pub fn condition(self) -> ConditionType {
+        match self {
+            Self::Backup => ConditionType::BackupReady,
+            Self::Relayer => ConditionType::RelayerReady,
+            Self::Forwarder => ConditionType::ForwarderReady,
+        }
+    }
+
+    /// Vault trusts the name of a member's ServiceAccount, `GROUP-MEMBER`. This name is never one, because a group's name
+    /// does not end with a dash, and a member's name has none.
+    pub fn object_name(self, group: &str) -> String {
+        format!("{group}--{self}")
+    }
+
+    /// The members' NetworkPolicy has the name of their group, which may contain two dashes, but no dot.
+    pub fn network_policy_name(self, group: &str) -> String {
+        format!("{group}.{self}")
+    }
+
+    /// The companion to which an object of the group belongs.
+    pub fn of_object(group: &str, name: &str) -> Option<Self> {
+        let rest = name.strip_prefix(group)?;
+        rest.strip_prefix("--").or(rest.strip_prefix('.'))?.parse().ok()
+    }
+}

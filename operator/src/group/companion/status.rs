@@ -1,0 +1,55 @@
+//! Decides the condition of a companion from its pod. These are pure functions.
+
+use igra_crds::{ConditionStatus, Reason};
+use k8s_openapi::{api::core::v1::Pod, jiff::Timestamp};
+use kube::{ResourceExt, api::DynamicObject};
+
+use crate::group::{
+    health::Health,
+    members::{MESSAGE_MAX, age_seconds, is_outdated, no_pod, not_ready::why_not_ready},
+    pod::{is_ready, is_running, main_container},
+    status::facts::Verdict,
+};
+
+/// A pod that has not started or stopped after this many seconds probably needs help.
+const LATE_SECONDS: i64 = 60;
+
+/// What the cluster shows of one companion.
+#[derive(Default)]
+pub(super) struct Seen {
+    pub set: Option<DynamicObject>,
+    pub pod: Option<Pod>,
+    pub health: Option<Health>,
+}
+
+/// A companion is ready only while it does its work, so its pod's readiness decides. Its health gives the cause.
+pub(super) fn verdict(seen: &Seen, token_secret: Option<&str>, now: Timestamp) -> Verdict {
+    let (Some(set), Some(pod)) = (&seen.set, &seen.pod) else {
+        return (ConditionStatus::False, Reason::Starting, no_pod(seen.set.as_ref()));
+    };
+    let said = seen.health.as_ref().and_then(Health::words);
+    let (reason, words) = if is_stranded(pod, now) {
+        (Reason::Failing, "does not stop: if its Kubernetes node is lost, delete the Node object".to_owned())
+    } else if is_outdated(pod, set) || pod.metadata.deletion_timestamp.is_some() {
+        (Reason::Starting, "is waiting to be replaced".to_owned())
+    } else if is_ready(pod) {
+        (Reason::Working, said.unwrap_or_else(|| "ready".to_owned()))
+    } else {
+        let fails = seen.health.as_ref().map_or_else(|| cannot_start(pod, now), Health::fails);
+        let reason = if fails { Reason::Failing } else { Reason::Starting };
+        (reason, said.unwrap_or_else(|| why_not_ready(pod, &[token_secret], now)))
+    };
+    let message = format!("pod {}: {words}", pod.name_any()).chars().take(MESSAGE_MAX).collect();
+    ((reason == Reason::Working).into(), reason, message)
+}
+
+/// Whether a deleted pod is still there long after its grace period.
+pub(super) fn is_stranded(pod: &Pod, now: Timestamp) -> bool {
+    let end = pod.metadata.deletion_timestamp.as_ref();
+    end.is_some_and(|end| now.as_second() - end.0.as_second() >= LATE_SECONDS)
+}
+
+fn cannot_start(pod: &Pod, now: Timestamp) -> bool {
+    main_container(pod).is_some_and(|container| container.restart_count > 0)
+        || !is_running(pod) && age_seconds(pod, now) >= LATE_SECONDS
+}

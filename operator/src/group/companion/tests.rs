@@ -1,0 +1,214 @@
+//! Tests companions from their fields to their objects and conditions.
+
+use std::collections::BTreeMap;
+
+use igra_crds::{GroupPolicy, Reason, SignerGroup};
+use k8s_openapi::jiff::Timestamp;
+use serde_json::{Value, json};
+
+use super::{
+    describe::describe,
+    role::Role,
+    status::{Seen, verdict},
+};
+use crate::{
+    SignerImages,
+    group::{
+        build::{self, Intent, Kind, TEMPLATE},
+        health::Health,
+        validate::{Problem, ValidGroup, validate},
+    },
+    samples,
+};
+
+#[test]
+fn a_companion_gets_no_private_key_whichever_secret_an_editor_names() {
+    let keys = json!({"name": "treasury-alpha"});
+    for role in Role::all() {
+        let pod = pod(role, |spec| {
+            spec["api"]["tlsSecretRef"] = json!({"name": "tls"});
+            spec["relayer"]["originSecretRef"] = keys.clone();
+            spec[role.to_string()]["tokenSecretRef"] = keys.clone();
+            spec[role.to_string()]["s3"] = json!({"credentialsSecretRef": keys});
+        });
+
+        let files = each(&pod["volumes"]).flat_map(|volume| each(&volume["secret"]["items"]));
+        assert_eq!(Vec::from_iter(files.map(|item| &item["key"])), ["api.token", "tls.crt", "ca.crt"]);
+        for variable in each(&pod["containers"][0]["env"]) {
+            assert_eq!(variable["valueFrom"]["secretKeyRef"]["key"], variable["name"]);
+        }
+        assert_eq!(pod["automountServiceAccountToken"], false);
+        assert!(has_arg(&pod, "--url=beta=https://treasury-beta-0.treasury-gossip:8080"));
+    }
+}
+
+#[test]
+fn a_setting_cannot_expand_to_a_credential() {
+    let pod = pod(Role::Relayer, |spec| {
+        spec["relayer"]["checkpoints"] = json!(["https://a.example/$$(ORIGIN_RPC)$(ORIGIN_RPC)"]);
+        spec["relayer"]["s3"] = json!({"endpoint": "https://a.example/$(AWS_ACCESS_KEY_ID)"});
+    });
+
+    assert!(has_arg(&pod, "--checkpoints=https://a.example/$$$$(ORIGIN_RPC)$$(ORIGIN_RPC)"));
+    assert_eq!(pod["containers"][0]["env"][0]["value"], "https://a.example/$$(AWS_ACCESS_KEY_ID)");
+}
+
+#[test]
+fn a_member_with_a_companions_name_shares_no_object_with_it() {
+    let rename = |spec: &mut Value| spec["members"][0]["name"] = json!("backup");
+
+    for intent in build::first_objects(&valid(&group(rename)), &BTreeMap::new()) {
+        assert_eq!(Role::of_object("treasury", &intent.name), None);
+    }
+    for intent in objects(Role::Backup, rename).unwrap() {
+        assert_eq!(Role::of_object("treasury", &intent.name), Some(Role::Backup));
+    }
+}
+
+#[test]
+fn companions_change_nothing_of_the_members_but_who_may_call_them() {
+    let with = group(|spec| spec["networkPolicy"] = json!({"apiFrom": []}));
+    let without = samples::group(|group| group["spec"]["networkPolicy"] = json!({"apiFrom": []}));
+
+    let [mut changed, before] = [with, without].map(|it| build::first_objects(&valid(&it), &BTreeMap::new()));
+    changed.retain(|intent| !before.contains(intent));
+
+    assert_eq!(changed.len(), 1);
+    let allowed = &changed[0].object["spec"]["ingress"][1]["from"][0]["podSelector"]["matchLabels"];
+    let labels = &object(Role::Backup, Kind::StatefulSet, |_| {})["spec"]["template"]["metadata"]["labels"];
+    assert!(allowed.as_object().unwrap().iter().all(|(key, value)| labels[key] == *value));
+}
+
+#[test]
+fn a_mistake_makes_only_its_own_companion_invalid() {
+    for (field, value) in
+        [("source", json!("missing")), ("tokenSecretRef", Value::Null), ("mailbox", json!("0x"))]
+    {
+        let mistake = |spec: &mut Value| spec["relayer"][field] = value.clone();
+
+        assert_eq!(objects(Role::Relayer, mistake).unwrap_err()[0].field, format!("spec.relayer.{field}"));
+        assert!(objects(Role::Backup, mistake).is_ok());
+    }
+}
+
+#[test]
+fn the_relayer_has_the_route_of_its_source_and_a_pvc_that_outlives_the_group() {
+    assert!(has_arg(&pod(Role::Relayer, |_| {}), &format!("--tree-hook=0x{}", "22".repeat(20))));
+    assert!(
+        object(Role::Relayer, Kind::PersistentVolumeClaim, |_| {})["metadata"]["ownerReferences"].is_null()
+    );
+}
+
+#[test]
+fn a_backup_gets_changed_resources_without_a_restart() {
+    let louder = |spec: &mut Value| spec["log"] = json!({"level": "debug"});
+
+    let files = &object(Role::Backup, Kind::ConfigMap, louder)["data"];
+
+    let text = |file: &str| files[file].as_str().unwrap();
+    assert_eq!(serde_yaml::from_str::<SignerGroup>(text("group.yaml")).unwrap().spec, group(louder).spec);
+    assert_eq!(serde_yaml::from_str::<GroupPolicy>(text("grouppolicy.yaml")).unwrap().spec, policy().spec);
+    assert_eq!(
+        object(Role::Backup, Kind::StatefulSet, louder),
+        object(Role::Backup, Kind::StatefulSet, |_| {})
+    );
+}
+
+#[test]
+fn a_companion_may_connect_to_the_ports_of_its_settings() {
+    let policy = object(Role::Backup, Kind::NetworkPolicy, |spec| {
+        spec["backup"]["s3"] = json!({"endpoint": "https://minio:9000"});
+        spec["backup"]["egressPorts"] = json!([80]);
+    });
+
+    let tcp = each(&policy["spec"]["egress"][1]["ports"]).filter(|port| port["protocol"] == "TCP");
+    assert_eq!(Vec::from_iter(tcp.map(|port| &port["port"])), [80, 443, 9000, 53, 5353]);
+}
+
+#[test]
+fn the_condition_is_true_only_for_a_current_pod_that_works() {
+    let runs = json!({"running": {}});
+    let no_secret = json!({"waiting": {"reason": "CreateContainerConfigError", "message": "no Secret"}});
+    for (hash, ready, state, health, reason, words) in [
+        ("new", "True", &runs, None, Reason::Working, "ready"),
+        ("old", "True", &runs, None, Reason::Starting, "replaced"),
+        ("new", "False", &runs, Some(Health::warning("backup", "first run")), Reason::Starting, "first run"),
+        ("new", "False", &runs, Some(Health::failure("backup", "no bucket")), Reason::Failing, "no bucket"),
+        ("new", "False", &no_secret, None, Reason::Failing, "no Secret"),
+    ] {
+        let set =
+            json!({"metadata": {}, "spec": {"template": {"metadata": {"annotations": {TEMPLATE: "new"}}}}});
+        let pod = json!({
+            "metadata": {"annotations": {TEMPLATE: hash}, "creationTimestamp": "1970-01-01T00:00:00Z"},
+            "status": {
+                "conditions": [{"type": "Ready", "status": ready}],
+                "containerStatuses": [{"name": "companion", "state": state}],
+            },
+        });
+        let seen = Seen {
+            set: serde_json::from_value(set).unwrap(),
+            pod: serde_json::from_value(pod).unwrap(),
+            health,
+        };
+
+        let (status, found, message) = verdict(&seen, None, Timestamp::from_second(60).unwrap());
+
+        assert_eq!((status, found), ((reason == Reason::Working).into(), reason));
+        assert!(message.ends_with(words), "{message}");
+    }
+}
+
+#[test]
+fn a_pod_that_does_not_stop_is_a_failure() {
+    let deleted = json!({"metadata": {"deletionTimestamp": "1970-01-01T00:00:00Z"}});
+    let set = serde_json::from_value(json!({"metadata": {}})).unwrap();
+    let seen = Seen { set, pod: serde_json::from_value(deleted).unwrap(), health: None };
+
+    let reasons = [59, 60].map(|now| verdict(&seen, None, Timestamp::from_second(now).unwrap()).1);
+
+    assert_eq!(reasons, [Reason::Starting, Reason::Failing]);
+}
+
+fn has_arg(pod: &Value, wanted: &str) -> bool {
+    each(&pod["containers"][0]["args"]).any(|arg| arg == wanted)
+}
+
+fn each(list: &Value) -> impl Iterator<Item = &Value> {
+    list.as_array().into_iter().flatten()
+}
+
+fn pod(role: Role, change: impl FnOnce(&mut Value)) -> Value {
+    object(role, Kind::StatefulSet, change)["spec"]["template"]["spec"].take()
+}
+
+fn object(role: Role, kind: Kind, change: impl FnOnce(&mut Value)) -> Value {
+    objects(role, change).unwrap().into_iter().find(|intent| intent.kind == kind).unwrap().object
+}
+
+fn objects(role: Role, change: impl FnOnce(&mut Value)) -> Result<Vec<Intent>, Vec<Problem>> {
+    let group = group(change);
+    let valid = valid(&group);
+    Ok(build::companion::objects(&valid, &describe(role, &group, &policy(), &valid).unwrap()?, false))
+}
+
+fn valid(group: &SignerGroup) -> ValidGroup {
+    validate(group, Some(&policy()), &SignerImages::only("signer:1")).unwrap()
+}
+
+/// The sample group with all companions. `change` gets its `spec`.
+fn group(change: impl FnOnce(&mut Value)) -> SignerGroup {
+    samples::group(|group| {
+        let (spec, secret) = (&mut group["spec"], json!({"name": "access"}));
+        spec["backup"] = json!({"to": "s3://bucket/igra", "tokenSecretRef": secret});
+        spec["forwarder"] = json!({"accounts": 10, "tokenSecretRef": secret});
+        spec["relayer"] = json!({
+            "source": "igra", "mailbox": "44".repeat(20), "fromBlock": 1, "checkpoints": ["https://a.example"],
+            "originSecretRef": secret, "tokenSecretRef": secret,
+        });
+        change(spec);
+    })
+}
+
+fn policy() -> GroupPolicy {
+    serde_yaml::from_str(include_str!("../../../../manifests/samples/policies/bridge.yaml")).unwrap()
+}
