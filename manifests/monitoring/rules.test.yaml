@@ -32,7 +32,9 @@ tests:
   - {series: 'igra_members_needed{namespace="treasury", group="desk", member="beta"}', values: 0+0x20}
   - {series: 'igra_node_synced{namespace="treasury", group="desk", member="beta"}', values: 0+0x20}
   - {series: 'igra_errors_total{namespace="treasury", group="desk", member="beta", kind="keys"}', values: 0+6x20}
+  - {series: 'igra_pinned{namespace="treasury", group="desk", member="beta"}', values: 1 0+0x19}
   alert_rule_test:
+  - {alertname: IgraOwnersLost, eval_time: 10m, exp_alerts: []}
   - {alertname: IgraNodeNotSynced, eval_time: 10m, exp_alerts: []}
   - alertname: IgraBelowQuorum
     eval_time: 10m

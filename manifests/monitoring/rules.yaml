@@ -279,10 +279,13 @@ groups:
         The signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} signs nothing, because no
         administrator has confirmed the owners' policy, or because the signer cannot read that policy.
       runbook: docs/runbook.md#a-member-waits-for-policy-confirmation
+
+  # A signer that has not loaded its key yet reports neither a pin nor a quorum.
   - alert: IgraOwnersLost
     expr: |
       min by (namespace, group, member) (igra_pinned) == 0
       and max by (namespace, group, member) (max_over_time(igra_pinned[7d])) == 1
+      unless on (namespace, group, member) igra_members_needed == 0
     labels: {severity: critical}
     annotations:
       summary: Signer {{ $labels.member }} of group {{ $labels.group }} has lost its owners
