@@ -2,6 +2,7 @@
 
 pub mod confirmation;
 pub mod describe;
+mod edit;
 pub mod file;
 pub mod group_file;
 

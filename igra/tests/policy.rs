@@ -67,6 +67,28 @@ fn a_group_policy_collects_signatures_until_its_rules_change() {
 }
 
 #[test]
+fn signing_the_production_sample_adds_the_signatures_and_changes_no_other_byte() {
+    let folder = folder();
+    write(&folder, "group.yaml", include_str!("../../manifests/samples/group.yaml"));
+    let owners: Value = serde_json::from_str(&read(&folder, "owners.yaml")).unwrap();
+    let sample = include_str!("../../manifests/samples/production/policy.yaml")
+        .replace("DESK_KEY", "e054ea3b5162fe2bb405af6fdccbb5223313fead77f24f067b19a9c7dc284515")
+        .replace("FAY_KEY", owners["keys"][0]["publicKey"].as_str().unwrap())
+        .replace("RECIPIENT", "kaspasim:qznfp9k9c7t6kfj09uwl5zjyrlfradjy5x7ytqgfurtntkjlygp97za27qtcg");
+    for (mark, ending) in [("", "\n"), ("\u{feff}", "\r\n")] {
+        let unsigned = format!("{mark}{}", sample.replace('\n', ending));
+        write(&folder, "resource.yaml", &unsigned);
+
+        sign(&folder, "resource.yaml --owners owners.yaml --config group.yaml", "anna").unwrap();
+        let once = read(&folder, "resource.yaml");
+        assert_eq!(sign(&folder, "resource.yaml", "bo").unwrap().0["lacks"], 0);
+
+        assert!(once.starts_with(&format!("{unsigned}  signed: |{ending}")), "{once}");
+        assert_eq!(read(&folder, "resource.yaml").strip_prefix(&once).unwrap().matches(ending).count(), 2);
+    }
+}
+
+#[test]
 fn owners_are_warned_of_lines_that_hold_less_than_they_seem_to_or_that_need_a_removed_key() {
     let folder = folder();
     let mut owners: Value = serde_json::from_str(&read(&folder, "owners.yaml")).unwrap();

@@ -12,6 +12,9 @@ use igra_group::Restrictions;
 use serde_json::json;
 use serde_yaml::Value;
 
+use super::edit;
+
+const BYTE_ORDER_MARK: &str = "\u{feff}";
 /// The fields that a cluster adds. With them, the file could not be applied after a change of the status.
 const OF_THE_CLUSTER: [&str; 5] =
     ["resourceVersion", "uid", "generation", "creationTimestamp", "managedFields"];
@@ -75,16 +78,38 @@ pub fn complete(file: &Path) -> Result<SignedPolicy> {
 
 /// Writes a signed policy, as a part of the resource if there is one. An interruption leaves the file as it was.
 pub fn write(file: &Path, signed: &SignedPolicy, resource: Option<Value>) -> Result<()> {
-    let mut text = signed.to_yaml();
-    if let Some(mut yaml) = resource {
-        yaml["spec"]["signed"] = text.into();
-        yaml.as_mapping_mut().map(|fields| fields.shift_remove("status"));
-        if let Some(metadata) = yaml["metadata"].as_mapping_mut() {
-            metadata.retain(|field, _| !OF_THE_CLUSTER.iter().any(|added| field == added));
-        }
-        text = serde_yaml::to_string(&yaml)?;
-    }
+    let text = match resource {
+        Some(resource) => serde_yaml::to_string(&with_signatures(resource, signed))?,
+        None => signed.to_yaml(),
+    };
     crate::file::replace(file, text.as_bytes())
+}
+
+/// Writes a resource with the comments and the layout of the file that it was read from. The result is always UTF-8, which
+/// both Git and kubectl read.
+pub fn write_like(original: &Path, file: &Path, signed: &SignedPolicy, resource: Value) -> Result<()> {
+    let (content, _) = read_yaml(original)?;
+    let Some(text) =
+        edit::keeping_layout(&text::decode(&content), &with_signatures(resource.clone(), signed))
+    else {
+        eprintln!(
+            "Warning: the signature does not fit into the layout of {}, so {} is written anew, without comments.",
+            original.display(),
+            file.display()
+        );
+        return write(file, signed, Some(resource));
+    };
+    let mark = if content.starts_with(BYTE_ORDER_MARK.as_bytes()) { BYTE_ORDER_MARK } else { "" };
+    crate::file::replace(file, format!("{mark}{text}").as_bytes())
+}
+
+fn with_signatures(mut resource: Value, signed: &SignedPolicy) -> Value {
+    resource["spec"]["signed"] = signed.to_yaml().into();
+    resource.as_mapping_mut().map(|fields| fields.shift_remove("status"));
+    if let Some(metadata) = resource["metadata"].as_mapping_mut() {
+        metadata.retain(|field, _| !OF_THE_CLUSTER.iter().any(|added| field == added));
+    }
+    resource
 }
 
 /// The bytes of a file, and their value. It is null if they are not YAML, because the strict readers say why.

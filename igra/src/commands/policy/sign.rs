@@ -20,7 +20,7 @@ pub const EXAMPLES: &str = "Examples:
   igra policy sign policy.yaml --old last.yaml --key bo.key
 
 The command describes the policy, lists the rules that are looser than in --old, and asks before it signs.
-For a GroupPolicy, the signatures are written to spec.signed, and comments in the file are lost. For a signer's
+For a GroupPolicy, the signatures are written to spec.signed, and the rest of the file is kept. For a signer's
 policy.yaml, they are written to signed-policy.yaml. Each further owner signs the file that contains the signatures.";
 
 #[derive(Args, Debug)]
@@ -76,7 +76,13 @@ impl Sign {
         confirm::ask(&format!("Sign this policy as {owner}?"), self.yes)?;
         signed.add(&owner, &key.sign(&signed.hash().0))?;
         let is_resource = resource.is_some();
-        file::write(&file, &signed, resource)?;
+        match resource {
+            Some(resource) if self.policy.is_file() => {
+                file::write_like(&self.policy, &file, &signed, resource)?
+            }
+            // A pipe cannot be read again.
+            resource => file::write(&file, &signed, resource)?,
+        }
         self.report(&signed, &file, is_resource, loosens);
         Ok(())
     }

@@ -1,0 +1,16 @@
+# The settings of the SignerGroup that the owners do not sign. Replace the name of the bucket.
+apiVersion: igra.dev/v1alpha1
+kind: SignerGroup
+metadata:
+  name: treasury
+  namespace: treasury
+spec:
+  api:
+    tlsSecretRef: {name: treasury-tls}
+  backup:
+    to: s3://BUCKET/igra
+    every: 1h
+    keep: 48
+    s3:
+      credentialsSecretRef: {name: treasury-s3}
+    tokenSecretRef: {name: treasury-backup-token}
