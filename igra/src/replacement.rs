@@ -124,6 +124,7 @@ impl<'a> Replacement<'a> {
             Names { namespace: &cluster.namespace, group: &group.name_any(), member: name },
             uses_vault,
         )?;
+        vault.iter().try_for_each(|settings| vault::check_is_own(settings, name, &group.spec.members))?;
         let secrets = member::open(&backup, passphrase).with_context(|| file.display().to_string())?;
         let (pod, pin_in_backup) = (PodExec::new(cluster, group, name), secrets.signing().owners());
         Ok(Self {

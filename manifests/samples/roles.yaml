@@ -49,6 +49,7 @@ rules:
   verbs: [create]
 ---
 # Creates a group from its members' entries. It reads Secrets, but cannot decrypt keys that Vault has wrapped.
+# Through a token Secret it can act as any ServiceAccount of the namespace, so none there may create or exec into pods.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

@@ -68,6 +68,9 @@ pub struct Init {
     /// The group to replace. The new group inherits its namespace, settings, policy, owners and tokens
     #[arg(long, value_name = "GROUP", conflicts_with_all = ["network", "approver", "storage", "storage_class", "access_mode"])]
     succeeds: Option<String>,
+    /// Take over the old group's Service after the move, so that clients keep their URL. It then serves the new feed
+    #[arg(long, requires = "succeeds", conflicts_with = "network")]
+    inherit_service: bool,
     /// The Kaspa network: mainnet, testnet-10, devnet or simnet
     #[arg(long, value_name = "NETWORK", required_unless_present = "succeeds")]
     network: Option<Network>,

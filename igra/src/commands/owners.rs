@@ -200,6 +200,15 @@ impl Set {
         }
         member.apply(secret, &self.passphrase, *self.timeout, progress).await?;
         progress.done(format!("the key in the Secret {} is pinned to the owners", member.secret));
+        if let Some(vault) = &member.vault {
+            let key = format!("{}/keys/{}", vault.transit_mount, vault.key);
+            progress.warn(format!(
+                "an earlier ciphertext of this key bypasses the owners until you run:
+    vault write -f {key}/rotate
+    igra keys wrap --member {name} --vault FILE --rewrap
+    vault write {key}/config min_decryption_version=LATEST_VERSION"
+            ));
+        }
         if member.is_suspended() {
             progress.warn(format!(
                 "{name} is suspended: when it runs again, confirm the policy with `igra policy confirm`"

@@ -11,7 +11,7 @@ use std::{
 use anyhow::{Context, Result, anyhow, ensure};
 use clap::Args;
 use igra_config::VaultSettings;
-use igra_crds::LocalMember;
+use igra_crds::{LocalMember, MemberSpec};
 use igra_keys::Transit;
 use serde_json::{Map, Value, json};
 use zeroize::Zeroizing;
@@ -121,8 +121,27 @@ pub fn key_id(settings: &VaultSettings) -> String {
 /// Whether the member's `local.vault` means the same as these settings.
 pub fn is_declared(local: &LocalMember, settings: Option<&VaultSettings>) -> bool {
     let meaning = |settings: &VaultSettings| (key_id(settings), settings.role.clone());
-    serde_json::from_value::<Option<VaultSettings>>(json!(local.vault))
-        .is_ok_and(|declared| declared.as_ref().map(meaning) == settings.map(meaning))
+    declared(local).as_ref().map(meaning) == settings.map(meaning)
+}
+
+/// Fails if another member has this role or transit key. Rotating a shared key would lock that member out.
+pub fn check_is_own(settings: &VaultSettings, member: &str, members: &[MemberSpec]) -> Result<()> {
+    for other in members.iter().filter(|other| other.name != member) {
+        let Some(theirs) = other.local.as_ref().and_then(declared) else { continue };
+        ensure!(
+            theirs.audience() != settings.audience()
+                || theirs.key != settings.key && theirs.role != settings.role,
+            "{member} needs its own Vault role and transit key, but would share one with {}: use {{member}} in \
+             `role` and `key`",
+            other.name
+        );
+    }
+    Ok(())
+}
+
+/// Only for comparisons: nothing is ever sent to an address from the cluster.
+fn declared(local: &LocalMember) -> Option<VaultSettings> {
+    serde_json::from_value(json!(local.vault)).ok()
 }
 
 /// Looks where the `vault` command does.
@@ -176,6 +195,20 @@ pub mod tests {
         assert!(is_declared(&local, Some(&settings)));
         settings.role.push('2');
         assert!(!is_declared(&local, Some(&settings)) && !is_declared(&local, None));
+    }
+
+    #[test]
+    fn members_that_are_wrapped_one_at_a_time_share_no_role_or_key() {
+        let is_accepted = |more, member| {
+            let file = file(more).unwrap();
+            let local = json!({"keySecretRef": {"name": "a"}, "vault": file.settings(ALPHA).unwrap()});
+            let alpha = json!({"name": "alpha", "publicKey": "", "transportId": "", "local": local});
+            let settings = file.settings(Names { member, ..ALPHA }).unwrap();
+            check_is_own(&settings, member, &[serde_json::from_value(alpha).unwrap()]).is_ok()
+        };
+
+        assert!(is_accepted("", "beta") && is_accepted("key: one", "alpha"));
+        assert!(!is_accepted("key: one", "beta") && !is_accepted("role: one", "beta"));
     }
 
     pub fn file(more: &str) -> Result<VaultFile> {

@@ -84,7 +84,9 @@ impl Init {
             spec["depths"] = json!({"coin": 10, "deposit": 20, "settled": 20, "final": 200});
         }
         let spec = self.old.iter().fold(spec, |spec, old| old.settings_for(&spec));
-        object(json!({"metadata": {"name": self.name}, "spec": spec}))
+        let mut group: SignerGroup = object(json!({"metadata": {"name": self.name}, "spec": spec}))?;
+        group.spec.api.inherit_services.extend(self.succeeds.clone().filter(|_| self.inherit_service));
+        Ok(group)
     }
 }
 

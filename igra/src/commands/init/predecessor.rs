@@ -78,7 +78,6 @@ impl Predecessor {
             "quorum": old.quorum.filter(fits),
             "members": members,
             "policyRef": new["policyRef"],
-            "api": {"inheritServices": Vec::from_iter(old.api.inherit_services.iter().chain(&self.group.metadata.name))},
             "predecessor": {
                 "signatureScheme": old.signature_scheme,
                 "threshold": old.threshold,

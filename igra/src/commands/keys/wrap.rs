@@ -162,18 +162,25 @@ impl Members {
     ) -> Result<()> {
         let (name, current) = (member.name, async || cluster.groups().get(&group.name_any()).await);
         let restarts = secret.is_some() || member.was_interrupted();
-        if restarts && member.pod.is_ready().await? == Some(true) {
+        let was_ready = member.pod.is_ready().await? == Some(true);
+        // The repair of a member that is down must not depend on the state of the group.
+        if restarts && (was_ready || start(&current().await?, name, false).is_none()) {
             replacement::check_operator(&current().await?)?;
-            if !self.allow_pause {
-                progress.wait(*self.timeout, async || Ok(rollout(&current().await?))).await?;
-                ensure!(
-                    member.others_pay().await?,
-                    "the group has no quorum without {name}, so payments would pause while it restarts: wait \
-                     until the other members are ready, or add --allow-pause"
-                );
-            }
         }
-        let can_get_ready = member.pod.is_ready().await? == Some(true) || member.others_pay().await?;
+        if restarts && was_ready && !self.allow_pause {
+            // A rollout of another address or CA stops at this member until its keys are wrapped again.
+            let turn = async || {
+                let is_ready = member.pod.is_ready().await? == Some(true);
+                anyhow::Ok(rollout(&current().await?).filter(|_| is_ready))
+            };
+            progress.wait(*self.timeout, turn).await?;
+            ensure!(
+                member.others_pay().await?,
+                "the group has no quorum without {name}, so payments would pause while it restarts: wait \
+                 until the other members are ready, or add --allow-pause"
+            );
+        }
+        let can_get_ready = was_ready || member.others_pay().await?;
         member.apply(secret, &self.passphrase, *self.timeout, progress).await?;
         let form = if member.vault.is_some() { "wrapped by Vault" } else { "not wrapped" };
         progress.done(format!("the keys in the Secret {} are {form}", member.secret));
@@ -183,13 +190,11 @@ impl Members {
                     .warn(format!("the Secret {copy} is an unwrapped copy of the keys of {name}: delete it"));
             }
         }
-        if member.is_suspended() || !can_get_ready {
-            progress.warn(format!(
-                "not waiting for {name}, which is suspended or lacks ready peers: see `igra status`"
-            ));
+        if member.is_suspended() {
+            progress.warn(format!("{name} is suspended, so it has not loaded these keys yet"));
             return Ok(());
         }
-        progress.wait(*self.timeout, async || Ok(start(&current().await?, name))).await?;
+        progress.wait(*self.timeout, async || Ok(start(&current().await?, name, can_get_ready))).await?;
         progress.done(format!("{name} is running"));
         Ok(())
     }
@@ -216,13 +221,15 @@ fn rollout(group: &SignerGroup) -> Option<String> {
     Some(format!("the rollout to finish at {} (--allow-pause does not wait)", behind.name))
 }
 
-/// What to wait for until a member has loaded its keys. One that is halted or in quarantine has, but is not ready.
-fn start(group: &SignerGroup, name: &str) -> Option<String> {
+/// What to wait for until a member has loaded its keys, and is ready if it can be. Only a signer that has its keys
+/// reports whether it is halted.
+fn start(group: &SignerGroup, name: &str, can_get_ready: bool) -> Option<String> {
     let status = group.status.iter().filter(|it| it.observed_generation == group.metadata.generation);
     let Some(member) = status.flat_map(|it| &it.members).find(|it| it.name == name) else {
         return Some("the operator".to_owned());
     };
-    let runs = member.ready || member.halted == Some(true) || member.quarantined == Some(true);
+    let stays_unready = !can_get_ready || member.halted == Some(true) || member.quarantined == Some(true);
+    let runs = member.ready || stays_unready && member.halted.is_some();
     (!runs).then(|| format!("{name} to be ready: {}", member.message.as_deref().unwrap_or("starting")))
 }
 
@@ -255,7 +262,7 @@ mod tests {
 
     #[test]
     fn the_wait_for_a_member_names_the_cause_and_ignores_an_old_status() {
-        let awaited = |observed, member| start(&group(observed, member), "alpha");
+        let awaited = |observed, member| start(&group(observed, member), "alpha", true);
 
         assert!(
             awaited(2, json!({"name": "alpha", "message": "Vault is sealed"})).unwrap().ends_with("sealed")
@@ -263,6 +270,16 @@ mod tests {
         assert!(awaited(1, json!({"name": "alpha", "ready": true})).is_some());
         assert_eq!(awaited(2, json!({"name": "alpha", "ready": true})), None);
         assert_eq!(awaited(2, json!({"name": "alpha", "halted": true})), None);
+    }
+
+    #[test]
+    fn a_member_without_ready_peers_must_still_load_its_keys() {
+        let waits = |halted: Option<bool>, can_get_ready| {
+            start(&group(2, json!({"name": "alpha", "halted": halted})), "alpha", can_get_ready).is_some()
+        };
+
+        assert!(waits(None, false) && waits(Some(false), true));
+        assert!(!waits(Some(false), false));
     }
 
     fn group(observed: i64, member: Value) -> SignerGroup {
