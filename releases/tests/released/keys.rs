@@ -94,7 +94,11 @@ fn a_wrapped_key_file_unwraps_with_its_transit_key() {
     let token = tempfile::NamedTempFile::new().unwrap();
     std::fs::write(&token, vault.jwt("alpha", &settings.audience()).unwrap()).unwrap();
     let mut keys = Config::load(frozen::today("releases/ba67056f/member/config.yaml")).unwrap().keys;
-    keys.signing_key_file = files.join("signing.key");
+    // Each test server has its own address and CA.
+    let (file, zeros) = (tempfile::NamedTempFile::new().unwrap(), format!("igra:{:064}", 0));
+    std::fs::write(&file, frozen::text(&files.join("signing.key")).replace(&zeros, &settings.audience()))
+        .unwrap();
+    keys.signing_key_file = file.path().to_owned();
     (keys.vault, keys.vault_token_file) = (Some(settings), Some(token.path().to_owned()));
 
     let key = SigningKey::load(&keys).unwrap();

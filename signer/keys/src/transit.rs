@@ -17,6 +17,8 @@ use self::http::{Http, Request};
 
 /// A ciphertext is this prefix, the version of the transit key, a colon and base64.
 const PREFIX: &str = "vault:v";
+/// Starts the second line of a wrapped file, which names the only server to which the ciphertext is sent.
+const AUDIENCE: &str = "\naudience ";
 
 /// A client for one transit key.
 pub struct Transit {
@@ -36,7 +38,8 @@ impl Transit {
         Ok(Self { settings: settings.clone(), http: Http::new(settings)? })
     }
 
-    /// Encrypts the whole text of a key file. The Vault token needs only `update` on the key's `encrypt` path.
+    /// Turns the text of a key file into that of a wrapped one. The Vault token needs only `update` on
+    /// the key's `encrypt` path.
     pub async fn wrap(&self, vault_token: &str, text: &str) -> Result<String, VaultError> {
         let VaultSettings { transit_mount, key, .. } = &self.settings;
         let (path, plaintext) =
@@ -50,15 +53,16 @@ impl Transit {
             advice: format!("check that the key exists, and that your token is valid and may update {path}"),
         };
         let Response { data: Encrypted { ciphertext } } = self.http.post(request).await?;
-        if is_ciphertext(&ciphertext) { Ok(ciphertext) } else { Err(VaultError::Response(200)) }
+        if !is_ciphertext(&ciphertext) {
+            return Err(VaultError::Response(200));
+        }
+        Ok(format!("{ciphertext}{AUDIENCE}{}", self.settings.audience()))
     }
 
     /// Logs in with a service account token, and decrypts the text of a key file. The login is used once.
-    pub async fn unwrap(&self, jwt: &str, ciphertext: &str) -> Result<Zeroizing<Vec<u8>>, VaultError> {
-        let (VaultSettings { transit_mount, key, .. }, ciphertext) = (&self.settings, ciphertext.trim());
-        if !is_ciphertext(ciphertext) {
-            return Err(VaultError::Ciphertext);
-        }
+    pub async fn unwrap(&self, jwt: &str, wrapped: &str) -> Result<Zeroizing<Vec<u8>>, VaultError> {
+        let (VaultSettings { transit_mount, key, .. }, ciphertext) =
+            (&self.settings, self.ciphertext(wrapped)?);
         let (path, token) = (format!("{transit_mount}/decrypt/{key}"), self.login(jwt.trim()).await?);
         let request = Request {
             path: &path,
@@ -70,6 +74,17 @@ impl Transit {
         };
         let Response { data: Decrypted { plaintext } } = self.http.post(request).await?;
         STANDARD.decode(plaintext.as_bytes()).map(Zeroizing::new).map_err(|_| VaultError::Response(200))
+    }
+
+    /// Whoever can only edit the settings must not collect a ciphertext at a server of their own. It would be a copy of
+    /// the key from before a later pin.
+    fn ciphertext<'a>(&self, wrapped: &'a str) -> Result<&'a str, VaultError> {
+        let (ciphertext, audience) = wrapped.split_once(AUDIENCE).ok_or(VaultError::Ciphertext)?;
+        if audience.trim() != self.settings.audience() {
+            return Err(VaultError::OtherServer);
+        }
+        let ciphertext = ciphertext.trim();
+        if is_ciphertext(ciphertext) { Ok(ciphertext) } else { Err(VaultError::Ciphertext) }
     }
 
     async fn login(&self, jwt: &str) -> Result<Zeroizing<String>, VaultError> {

@@ -1,6 +1,6 @@
 //! Tests wrapped key files against a real Vault.
 
-use std::{error::Error, fs, iter::successors};
+use std::{error::Error, fs, iter::successors, net::TcpListener};
 
 use igra_config::{KeysConfig, VaultSettings};
 use igra_group::{Digest, Network};
@@ -35,6 +35,8 @@ async fn each_wrong_setting_is_named() {
     Member::wrapped(&vault, "beta", None).await;
     // The same server under another audience.
     let both_cas = [vault.ca(), other.ca()].concat();
+    let wrapped = fs::read_to_string(&alpha.keys.signing_key_file).unwrap();
+    let audience = alpha.keys.vault.as_ref().unwrap().audience();
     for (field, value, cause) in [
         ("role", "nobody", "could not be found"),
         ("role", "beta", "invalid subject"),
@@ -48,6 +50,7 @@ async fn each_wrong_setting_is_named() {
         settings[field] = value.into();
         let settings: VaultSettings = serde_json::from_value(settings).unwrap();
         alpha.set_token(&vault.jwt("alpha", &settings.audience()).unwrap());
+        fs::write(&alpha.keys.signing_key_file, wrapped.replace(&audience, &settings.audience())).unwrap();
         alpha.keys.vault = Some(settings);
 
         alpha.assert_refused(cause);
@@ -56,14 +59,24 @@ async fn each_wrong_setting_is_named() {
 
 #[tokio::test]
 #[ignore = "needs Vault; cargo xtask test --all runs it"]
-async fn only_a_token_for_these_settings_is_sent() {
-    let (vault, other) = (Vault::start().unwrap(), Vault::start().unwrap());
+async fn neither_token_nor_ciphertext_is_sent_to_another_server() {
+    let (vault, other) = (Vault::start().unwrap(), TcpListener::bind("127.0.0.1:0").unwrap());
     let mut alpha = Member::wrapped(&vault, "alpha", None).await;
-    alpha.keys.vault = serde_json::from_value(other.settings("alpha")).unwrap();
-    alpha.assert_refused("the token's audience is not igra:");
+    let settings = alpha.keys.vault.as_mut().unwrap();
+    let former = settings.audience();
+    settings.address = format!("https://{}", other.local_addr().unwrap());
+    let (audience, file) = (settings.audience(), &alpha.keys.signing_key_file);
 
-    alpha.set_token(&alpha.secrets.signing().text());
-    alpha.assert_refused("the token's audience is not igra:");
+    alpha.set_token(&vault.jwt("alpha", &audience).unwrap());
+    alpha.assert_refused("wrapped for another Vault");
+
+    fs::write(file, fs::read_to_string(file).unwrap().replace(&former, &audience)).unwrap();
+    for token in [vault.jwt("alpha", &former).unwrap().as_str(), &alpha.secrets.signing().text()] {
+        alpha.set_token(token);
+        alpha.assert_refused("the token's audience is not igra:");
+    }
+    other.set_nonblocking(true).unwrap();
+    assert!(other.accept().is_err());
 }
 
 #[tokio::test]
@@ -76,7 +89,8 @@ async fn a_foreign_damaged_or_retired_ciphertext_is_refused() {
     for (text, cause) in [
         (foreign.as_str(), "message authentication failed"),
         (&own.replace("v1:", "v1:AAAA"), "message authentication failed"),
-        (&own[..own.len() - 1], "the ciphertext is malformed"),
+        (own.lines().next().unwrap(), "lacks its `audience` line"),
+        (&own.replace("v1:", "v1:A"), "the ciphertext is malformed"),
     ] {
         fs::write(&alpha.keys.signing_key_file, text).unwrap();
         alpha.assert_refused(cause);

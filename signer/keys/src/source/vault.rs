@@ -30,14 +30,14 @@ impl KeySource for WrappedFiles<'_> {
 }
 
 impl WrappedFiles<'_> {
-    fn unwrap(&self, ciphertext: &str) -> Result<Zeroizing<Vec<u8>>, VaultError> {
+    fn unwrap(&self, wrapped: &str) -> Result<Zeroizing<Vec<u8>>, VaultError> {
         // The kubelet replaces the token every few minutes.
         let jwt = fs::read_to_string(self.token_file)
             .map(Zeroizing::new)
             .map_err(|source| VaultError::TokenFile { file: self.token_file.to_owned(), source })?;
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
         let runtime = runtime.map_err(|error| VaultError::Client(error.into()))?;
-        let text = runtime.block_on(async { Transit::new(self.settings)?.unwrap(&jwt, ciphertext).await });
+        let text = runtime.block_on(async { Transit::new(self.settings)?.unwrap(&jwt, wrapped).await });
         // A DNS lookup that hangs must not outlast the request's timeout.
         runtime.shutdown_background();
         text

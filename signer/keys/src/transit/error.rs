@@ -34,8 +34,13 @@ pub enum VaultError {
     #[error("the Vault token is empty or malformed: get one with `vault login`")]
     Token,
     /// The text is not a ciphertext of the transit engine. It was not sent.
-    #[error("the ciphertext is malformed: wrap the key again from its backup")]
+    #[error("the ciphertext is malformed or lacks its `audience` line: wrap the key again from its backup")]
     Ciphertext,
+    /// The file was wrapped under settings with another audience. Nothing was sent.
+    #[error(
+        "the key was wrapped for another Vault address, CA or mount: revert the settings, or run `igra keys wrap`"
+    )]
+    OtherServer,
     /// No complete response arrived.
     #[error("could not reach Vault at {address}: {cause}")]
     Unreachable {
