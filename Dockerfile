@@ -5,7 +5,7 @@
 # With BINARIES=prebuilt they are taken from the build context, which then needs to hold just these three files,
 # compiled on a machine whose C library is not newer than Debian 12's:
 #     docker build --target signer --build-arg BINARIES=prebuilt -f Dockerfile -t igra.dev/signer:dev FOLDER
-# PROGRAMS lists the packages to compile. It must include the programs of the target. Only scheduled backups need igra.
+# PROGRAMS lists the packages to compile. It must include the programs of the target. A group's companions need igra.
 ARG BINARIES
 ARG PROGRAMS="igra-operator igra-signer igra"
 

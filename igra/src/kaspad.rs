@@ -25,9 +25,9 @@ const TIMEOUT: Duration = Duration::from_secs(30);
 /// Where the Kaspa node is.
 #[derive(Args, Debug)]
 pub struct NodeFlags {
-    /// A Kaspa node that runs with --utxoindex
-    #[arg(long, value_name = "GRPC://HOST:PORT", value_parser = grpc_url)]
-    node: String,
+    /// A Kaspa node that runs with --utxoindex. Repeat it for spare nodes: the first usable one is chosen
+    #[arg(long, required = true, value_name = "GRPC://HOST:PORT", value_parser = grpc_url)]
+    node: Vec<String>,
 }
 
 /// A connection to a Kaspa node. It does not reconnect.
@@ -53,9 +53,19 @@ pub enum Submitted {
 }
 
 impl NodeFlags {
-    /// Fails unless the Kaspa node is on this network, is synced, and has a UTXO index.
+    /// Connects to the first Kaspa node that is on this network, is synced, and has a UTXO index.
     pub async fn connect(&self, network: Network) -> Result<Kaspad> {
-        let url = self.node.clone();
+        let (last, preferred) = self.node.split_last().context("specify a Kaspa node with --node")?;
+        for url in preferred {
+            if let Ok(node) = Self::connect_to(url.clone(), network).await {
+                return Ok(node);
+            }
+        }
+        let node = Self::connect_to(last.clone(), network).await;
+        if preferred.is_empty() { node } else { node.context("none of the Kaspa nodes is usable") }
+    }
+
+    async fn connect_to(url: String, network: Network) -> Result<Kaspad> {
         // The client checks its own time limit only every ten seconds, so ours comes first.
         let (mode, limit_ms) = (NotificationMode::Direct, Some(2_000 * TIMEOUT.as_secs()));
         let connecting = GrpcClient::connect_with_args(

@@ -108,6 +108,11 @@ pub async fn names(place: &Place) -> Result<Vec<String>> {
     Ok(names)
 }
 
+/// When a backup was begun, in seconds since 1970.
+pub fn time_of(name: &str) -> Option<u64> {
+    name.split_once('-')?.1.parse::<Timestamp>().ok()?.as_second().try_into().ok()
+}
+
 fn number_of(name: &str) -> Option<u64> {
     name.split_once('-').filter(|(_, time)| time.contains('T') && time.ends_with('Z'))?.0.parse().ok()
 }

@@ -1,9 +1,11 @@
 //! `igra backup`: saves a group's resources, history, stops and audit logs. It reads no Secret.
 
 mod audit;
+mod repeat;
 mod schedule;
+mod source;
 
-use std::{collections::BTreeMap, fs, num::NonZeroUsize, path::PathBuf};
+use std::{collections::BTreeMap, fs, net::SocketAddr, num::NonZeroUsize, path::PathBuf, time::Duration};
 
 use anyhow::{Context, Result, ensure};
 use clap::Args;
@@ -11,29 +13,30 @@ use futures::future::join_all;
 use igra_api::{GroupAnswer, Seal, SealRequest, routes};
 use igra_config::text::plural;
 use igra_core::{Incomplete, StopView};
-use igra_crds::{ConditionType, GroupPolicy, SignerGroup, convert::group_of};
+use igra_crds::ConditionType;
 use igra_group::{Digest, Group};
-use kube::{Resource, ResourceExt};
 use serde_json::{Value, json};
-use zeroize::Zeroizing;
 
+use self::source::{FileFlags, Source};
 use crate::{
     backup::{About, Damaged, Followed, History, Hold, Place, Saved, history, hold, place, saved},
-    cluster::{Cluster, ClusterFlags, GroupName},
+    cluster::{ClusterFlags, GroupName},
     connect::{Signer, group_view},
-    keys::Credentials,
     terminal::{Output, Progress, in_words, now},
 };
 
 pub const EXAMPLES: &str = "Examples:
   igra backup --to backups
-  igra backup --to s3://BUCKET/igra --schedule @hourly
+  igra backup --to s3://BUCKET/igra
 
 A backup contains the SignerGroup, its policy, the paid and cancelled requests, the guardians' vetoes and freezes, and
-the audit logs. It contains no keys or tokens. S3 settings come from the AWS_… environment variables, or from a Secret
-for scheduled backups.
+the audit logs. It contains no keys or tokens. S3 settings come from the AWS_… environment variables. For scheduled
+backups, set spec.backup in the SignerGroup: see docs/guides/back-up-and-recover.md.
 
 `igra recover` needs no manual repair if the backup is within a Kaspa node's pruning window, which is about 30 hours.";
+
+/// A run that hangs keeps later ones from starting. The next one goes on with the audit logs.
+const LONGEST_RUN: Duration = Duration::from_secs(3 * 3_600);
 
 #[derive(Args, Debug)]
 pub struct BackUp {
@@ -48,34 +51,66 @@ pub struct BackUp {
     /// A file with an API token that has the read role [default: your own token]
     #[arg(long, value_name = "FILE", conflicts_with = "schedule")]
     token_file: Option<PathBuf>,
+    /// Keep running, and save a backup after each such pause. The operator runs this for spec.backup
+    #[arg(long, value_name = "TIME", conflicts_with = "schedule")]
+    every: Option<humantime::Duration>,
+    /// Serve /metrics, /health/live and /health/ready at this address
+    #[arg(long, value_name = "IP:PORT", requires = "every")]
+    metrics: Option<SocketAddr>,
     #[command(flatten)]
     schedule: schedule::Schedule,
+    #[command(flatten)]
+    files: FileFlags,
     #[command(flatten)]
     target: ClusterFlags,
     #[arg(long, value_enum, default_value_t)]
     output: Output,
 }
 
+/// What one backup did, even if it failed.
+#[derive(Default)]
+struct Attempt {
+    has_written: bool,
+}
+
 impl BackUp {
     pub async fn run(self) -> Result<()> {
-        let ((cluster, group), progress) = (self.target.group(self.group.given()).await?, Progress::new());
         if self.schedule.is_wanted() {
+            let (cluster, group) = self.target.group(self.group.given()).await?;
             return self.schedule.set_up(&cluster, &group, (&self.to, self.keep), self.output).await;
         }
-        if place::bucket_of(&self.to)?.is_none() {
-            fs::create_dir_all(&self.to)
-                .with_context(|| format!("could not create the directory {}", self.to))?;
+        match self.every {
+            Some(interval) => {
+                repeat::every(*interval, self.metrics, async |attempt| self.back_up(attempt).await).await
+            }
+            None => self.back_up(&mut Attempt::default()).await,
         }
-        let place = Place::open(&self.to, &group.name_any())?;
+    }
+
+    async fn source(&self) -> Result<Source> {
+        if let Some(source) = self.files.source().await? {
+            return Ok(source);
+        }
+        let (cluster, group) = self.target.group(self.group.given()).await?;
         let valid = group.status.as_ref().and_then(|status| ConditionType::Valid.among(&status.conditions));
         if let Some(refused) = valid.filter(|valid| valid.status == "False") {
-            progress.warn(format!(
+            Progress::new().warn(format!(
                 "the group's resources are invalid, so a recovery will need corrected ones: {}",
                 refused.message
             ));
         }
+        Source::in_cluster(&cluster, &group, self.token_file.as_deref()).await
+    }
+
+    async fn back_up(&self, attempt: &mut Attempt) -> Result<()> {
+        let source = self.source().await?;
+        if place::bucket_of(&self.to)?.is_none() {
+            fs::create_dir_all(&self.to)
+                .with_context(|| format!("could not create the directory {}", self.to))?;
+        }
+        let place = Place::open(&self.to, &source.name)?;
         let (Saved { about, history, .. }, audit_entries) =
-            self.save(&cluster, &group, &place, &progress).await?;
+            self.save(source, &place, attempt, &Progress::new()).await?;
         if self.output == Output::Json {
             let (place, history) = (place.to_string(), history.summary);
             println!(
@@ -89,22 +124,31 @@ impl BackUp {
     /// Returns the backup, and the number of new entries of the audit logs.
     async fn save(
         &self,
-        cluster: &Cluster,
-        group: &SignerGroup,
+        source: Source,
         place: &Place,
+        attempt: &mut Attempt,
         progress: &Progress,
     ) -> Result<(Saved, u64)> {
-        let wallet =
-            group_of(&group.spec).context("the SignerGroup is not valid: run `igra status` for details")?;
-        let mut signers = self.signers(cluster, group, &wallet)?;
-        let manifest = resource::<SignerGroup>(cluster, &group.name_any()).await?;
-        let policy = resource::<GroupPolicy>(cluster, &group.spec.policy_ref.name).await?;
+        let Source { wallet, manifest, policy, mut signers, .. } = source;
         let members = Vec::from_iter(signers.iter().map(|signer| signer.member.clone()));
         let names = saved::names(place).await?;
         let earlier = earlier(&wallet, place, &names, &members, progress).await?;
         let time = now();
         let enough = history::members_to_ask(&wallet).min(members.len());
         let views = group_view::of_those_who_answer(&mut signers, progress).await?;
+        for view in &views {
+            ensure!(
+                view.group == wallet.id(),
+                "{} runs another wallet than the SignerGroup describes",
+                view.member
+            );
+        }
+        // Declared backups start by themselves wherever the SignerGroup is applied.
+        ensure!(
+            !(self.every.is_some() && earlier.is_some() && views.iter().all(awaits_recovery)),
+            "every member may have lost its database, so the backups in {place} are left unchanged for `igra \
+             recover`. Backups resume when a member is recovered: `igra status` shows what each waits for"
+        );
         let known = earlier.as_ref().map(|it| &it.history);
         let (history, told) = history::gather((wallet.id(), enough), &mut signers, known, progress).await?;
         let halt = |it: &GroupAnswer| Some((it.member.clone(), it.halt.as_ref()?.text.clone()));
@@ -127,6 +171,7 @@ impl BackUp {
             members,
         };
         let saved = Saved { about, group: manifest, policy, history };
+        attempt.has_written = true;
         saved.write(place, async |hash| seals(&mut signers, hash).await).await?;
         let (name, summary) = (&saved.about.name, saved.history.summary);
         progress.done(format!(
@@ -134,8 +179,10 @@ impl BackUp {
             plural(summary.events, "final payment", "final payments"),
             plural(summary.closed, "request that was", "requests that were")
         ));
-        // The new backup has all that the old ones have.
-        for old in names.iter().skip(self.keep.get() - 1) {
+        let counts = check_counts(&told, enough, progress);
+        // Only then does the new backup have all that the old ones have.
+        let replaces_old = counts.is_ok() && earlier.is_some();
+        for old in surplus(&names, self.keep, self.every.map(Into::into), time).filter(|_| replaces_old) {
             if let Err(error) = saved::delete(place, old).await {
                 progress.warn(format!("could not delete old backups: {}", in_words(&error)));
                 break;
@@ -146,7 +193,7 @@ impl BackUp {
         let audit_entries = logs.into_iter().sum::<Result<u64>>().context("could not save all audit logs")?;
         progress.done(format!("saved {audit_entries} new audit log entries"));
 
-        check_counts(&told, enough, progress)?;
+        counts?;
         let noted =
             join_all(signers.iter_mut().map(async |it| it.call(routes::NOTE_BACKUP, &()).await)).await;
         ensure!(
@@ -154,20 +201,6 @@ impl BackUp {
             "the backup was saved, but could not be reported to any member"
         );
         Ok((saved, audit_entries))
-    }
-
-    fn signers(&self, cluster: &Cluster, group: &SignerGroup, wallet: &Group) -> Result<Vec<Signer>> {
-        let (token, made) = match &self.token_file {
-            _ if group.spec.api.tokens_secret_ref.is_none() => (Zeroizing::default(), None),
-            None => (Credentials::to(group, wallet.id())?.token()?, None),
-            Some(file) => {
-                let text = fs::read_to_string(file).map(Zeroizing::new);
-                let text = text.with_context(|| format!("could not read {}", file.display()))?;
-                (Zeroizing::new(text.trim().to_owned()), fs::metadata(file)?.modified().ok())
-            }
-        };
-        let local = group.spec.members.iter().filter(|member| member.local.is_some());
-        Ok(local.map(|member| Signer::of(cluster, group, &member.name, &token).with_token_of(made)).collect())
     }
 }
 
@@ -200,6 +233,32 @@ async fn earlier(
         }
     }
     Ok(None)
+}
+
+/// The backups that a new one makes needless. Restarts and retries come faster than the interval, so they would push out
+/// the old backups if only the number counted.
+fn surplus(
+    names: &[String],
+    keep: NonZeroUsize,
+    every: Option<Duration>,
+    now: u64,
+) -> impl Iterator<Item = &String> {
+    let kept_since = every.map(|every| now.saturating_sub(every.as_secs().saturating_mul(keep.get() as u64)));
+    names
+        .iter()
+        .skip(keep.get() - 1)
+        .filter(move |name| kept_since.is_none() || saved::time_of(name) <= kept_since)
+}
+
+/// Whether a member may know less than the newest backup. A backup of such members alone would hide a running timelock
+/// and the old halts from `igra recover`, and would claim to have all cancels until now.
+fn awaits_recovery(view: &GroupAnswer) -> bool {
+    let holds = [Hold::AwaitsRepeatedCancels, Hold::AfterRecovery];
+    let looks_new = view.quarantine.is_some()
+        || view.signed_policy.as_ref().is_some_and(|policy| !policy.confirmed)
+        || view.history().is_some_and(|history| !history.decided);
+    holds.iter().any(|hold| hold.is_only_halt_of(view))
+        || looks_new && !holds.iter().any(|hold| hold.was_lifted_at(view))
 }
 
 fn followed(view: &GroupAnswer) -> Option<Followed> {
@@ -268,21 +327,37 @@ fn check_counts(told: &[Option<Incomplete>], enough: usize, progress: &Progress)
     Ok(())
 }
 
-/// A resource without its status, and without what ties it to this cluster.
-async fn resource<K: Resource<DynamicType = ()>>(cluster: &Cluster, name: &str) -> Result<Value> {
-    let found = cluster.untyped::<K>().get(name).await;
-    let mut found = found.with_context(|| format!("could not read the {} {name}", K::kind(&())))?;
-    let is_kept = |key: &String| !key.starts_with("igra.dev/") && !key.starts_with("kubectl.kubernetes.io/");
-    found.annotations_mut().retain(|key, _| is_kept(key));
-    let metadata = json!({"name": name, "labels": found.labels(), "annotations": found.annotations()});
-    Ok(
-        json!({"apiVersion": K::api_version(&()), "kind": K::kind(&()), "metadata": metadata, "spec": found.data["spec"]}),
-    )
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn retries_push_out_no_backup_before_its_time() {
+        let names = [
+            "4-19700101T025900.000Z",
+            "3-19700101T025800.000Z",
+            "2-19700101T020000.000Z",
+            "1-19700101T010000.500Z",
+        ]
+        .map(str::to_owned);
+        let deleted = |every| surplus(&names, NonZeroUsize::new(2).unwrap(), every, 3 * 3_600).count();
+
+        assert_eq!([None, Some(Duration::from_secs(3_600))].map(deleted), [3, 1]);
+    }
+
+    #[test]
+    fn a_member_awaits_its_recovery_from_its_first_start_until_the_cancels_are_repeated() {
+        let awaits = |view| awaits_recovery(&group_view::sample(view));
+        let halt = |text| json!({"halt": {"cause": "own_key", "text": text, "since": 1}});
+        let hash = "11".repeat(32);
+        let policy = |confirmed| json!({"signedPolicy": {"owners": hash, "hash": hash, "serial": 1, "signedBy": [], "readable": true, "confirmed": confirmed}});
+
+        assert!(awaits(json!({"history": {"decided": false, "moved": false}})) && awaits(policy(false)));
+        assert!(awaits(halt(
+            "console: repeat the cancels and stops since the backup, and run igra recover again"
+        )));
+        assert!(!awaits(halt("console: maintenance")) && !awaits(policy(true)));
+    }
 
     #[test]
     fn a_backup_counts_only_if_a_later_run_could_not_save_more() {

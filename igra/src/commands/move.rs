@@ -105,6 +105,20 @@ impl Move {
         let balances = moving.old.look().await.into_iter().filter(|it| !it.is_troubled());
         let left = balances.map(|it| it.balance_sompi.0).max();
         let shown = left.map_or("an unknown amount".to_owned(), |left| left.to_string());
+        let spec = &moving.new.reached.group.spec;
+        let url = match spec.api.inherit_services.iter().any(|name| name == from) {
+            true => format!("Clients can keep their URL: {to} takes over the Service {from}-api."),
+            false => {
+                format!("To let clients keep their URL, add {from} to spec.api.inheritServices of {to}.")
+            }
+        };
+        let backup = match spec.backup {
+            Some(_) => format!(
+                "Back up {to} now: kubectl delete pod {to}--backup-0 -n {}",
+                moving.new.reached.cluster.namespace
+            ),
+            None => format!("Back up {to} now, and set its spec.backup: see igra backup --help."),
+        };
         match self.output {
             Output::Json => println!(
                 "{}",
@@ -116,7 +130,8 @@ impl Move {
 
 Next:
 - Resend open requests and payment lists to {to} with the same ids. Pass --group {to} to commands.
-- Back up {to} now, and schedule its backups if you have not done so: see igra backup --help.
+- {url}
+- {backup}
 - Keep {from} running as long as anyone may pay to its address. It forwards those deposits to {to}."
             ),
         }

@@ -46,7 +46,7 @@ use self::{
     trust::Trust,
 };
 use crate::{
-    connect::UrlFlags,
+    connect::urls::CompanionUrlFlags,
     terminal::{Output, Progress, in_words},
 };
 
@@ -80,7 +80,7 @@ pub struct Relay {
     #[arg(long, value_name = "PLACE", required_unless_present = "list")]
     checkpoints: Vec<String>,
     #[command(flatten)]
-    urls: UrlFlags,
+    urls: CompanionUrlFlags,
     /// The maximum number of calls per second to the EVM node
     #[arg(long, value_name = "N", default_value = "5")]
     calls_per_second: NonZeroU32,
@@ -97,7 +97,7 @@ pub struct Relay {
     /// every member's signer has the method hyperlane.proof
     #[arg(long)]
     require_proofs: bool,
-    /// Serve /metrics at this address
+    /// Serve /metrics, /health/live and /health/ready at this address
     #[arg(long, value_name = "IP:PORT")]
     metrics: Option<SocketAddr>,
 }
@@ -160,12 +160,13 @@ impl Relay {
 
     async fn start(&self, reading: &Reading) -> Result<Running> {
         let Reading { mailbox, tree_hook, sender, destination, from_block, depth } = *reading;
-        ensure!(self.urls.are_given(), "specify each member's API with --url");
+        let urls = self.urls.resolve();
+        ensure!(urls.are_given(), "specify each member's API with --url");
         let url =
             std::env::var("ORIGIN_RPC").context("set ORIGIN_RPC to the URL of a node of the origin chain")?;
         let origin = Origin::new(&url, self.calls_per_second)?;
         let locations = self.checkpoints.iter().map(|place| Location::open(place)).collect::<Result<_>>()?;
-        let token = self.urls.access().map(|access| access.token()).transpose()?;
+        let token = urls.access().map(|access| access.token()).transpose()?;
         let route = Route { mailbox, tree_hook, sender, destination };
         let (file, state) = StateFile::open(&self.state, route, from_block)?;
         Ok(Running {
@@ -175,7 +176,7 @@ impl Relay {
             locations,
             courier: Courier::new(self.dismiss.clone()),
             admin: Admin::start(self.metrics).await?,
-            members: Members::new(self.urls.clone(), token),
+            members: Members::new(urls, token),
             requires_proofs: self.require_proofs,
             unconfirmed: None,
             undelivered: None,

@@ -27,6 +27,16 @@ pub struct UrlFlags {
     access: Option<PathBuf>,
 }
 
+/// The same for a command that runs beside the members, and calls them by pod names that their certificate may not list.
+#[derive(Args, Debug)]
+pub struct CompanionUrlFlags {
+    #[command(flatten)]
+    urls: UrlFlags,
+    /// The members' TLS certificate, to accept under any host name. A ca.crt in the same directory is trusted too
+    #[arg(long, value_name = "FILE", requires = "url")]
+    member_cert: Option<PathBuf>,
+}
+
 #[derive(Clone, Debug)]
 pub struct MemberUrl {
     name: Option<String>,
@@ -135,6 +145,16 @@ impl UrlFlags {
             ensure!(Client::members_at(url).await.len() <= 1, "{why}: {url} leads to several members");
         }
         Ok(())
+    }
+}
+
+impl CompanionUrlFlags {
+    pub fn resolve(&self) -> UrlFlags {
+        let mut urls = self.urls.clone();
+        for member in &mut urls.url {
+            member.url = member.url.clone().sharing(self.member_cert.clone());
+        }
+        urls
     }
 }
 

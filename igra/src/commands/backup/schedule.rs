@@ -19,6 +19,7 @@ use kube::{
 use serde_json::{Value, json};
 use zeroize::Zeroizing;
 
+use super::LONGEST_RUN;
 use crate::{
     backup::bucket_of,
     cluster::Cluster,
@@ -28,13 +29,11 @@ use crate::{
 
 const TOKEN: &str = "token";
 const FIRST_BACKUP: Duration = Duration::from_secs(600);
-/// A run that hangs keeps later ones from starting. The next one goes on with the audit logs.
-const LONGEST_RUN_SECONDS: u64 = 3 * 3_600;
 
 #[derive(Args, Debug)]
 pub struct Schedule {
-    /// Create a CronJob that runs backups on this schedule, for example @hourly
-    #[arg(long, value_name = "CRON")]
+    /// Create a CronJob that runs backups on this schedule, for example @hourly. Prefer spec.backup in the SignerGroup
+    #[arg(long, value_name = "CRON", conflicts_with = "url")]
     schedule: Option<String>,
     /// The Secret with the AWS_… environment variables for the CronJob [default: GROUP-s3]
     #[arg(long, value_name = "SECRET", requires = "schedule")]
@@ -62,6 +61,14 @@ impl Schedule {
         );
         let (name, namespace, progress) =
             (format!("{}-backup", group.name_any()), &cluster.namespace, Progress::new());
+        ensure!(
+            group.spec.backup.is_none(),
+            "the SignerGroup already declares its backups: change spec.backup instead of passing --schedule"
+        );
+        progress.warn(
+            "this CronJob keeps its image after an upgrade, and outlives the group. Prefer spec.backup in the \
+             SignerGroup: see docs/guides/back-up-and-recover.md",
+        );
         let credentials = self.credentials.clone().unwrap_or_else(|| format!("{}-s3", group.name_any()));
         let command = format!(
             "igra backup {} --namespace {namespace} --keep {keep} --token-file /etc/igra/{TOKEN}",
@@ -119,7 +126,7 @@ impl Schedule {
             {"apiGroups": ["igra.dev"], "resources": ["signergroups", "grouppolicies"], "verbs": ["get", "list"]},
             {"apiGroups": [""], "resources": ["pods/portforward"], "resourceNames": pods, "verbs": ["get", "create"]},
         ]);
-        let job = json!({"backoffLimit": 0, "activeDeadlineSeconds": LONGEST_RUN_SECONDS, "template": {"spec": pod}});
+        let job = json!({"backoffLimit": 0, "activeDeadlineSeconds": LONGEST_RUN.as_secs(), "template": {"spec": pod}});
         let spec = json!({
             "schedule": self.schedule, "concurrencyPolicy": "Forbid", "successfulJobsHistoryLimit": 1, "jobTemplate": {"spec": job},
         });

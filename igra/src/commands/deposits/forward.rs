@@ -50,7 +50,7 @@ use self::{
 };
 use super::{accounts::each_utxo, waiting::ForwardDepths, wallet::WalletFlags};
 use crate::{
-    connect::UrlFlags,
+    connect::urls::CompanionUrlFlags,
     kaspad::{Kaspad, NodeFlags, Submitted},
     terminal::{Progress, in_words},
 };
@@ -78,7 +78,7 @@ pub struct Forward {
     #[command(flatten)]
     kaspad: NodeFlags,
     #[command(flatten)]
-    urls: UrlFlags,
+    urls: CompanionUrlFlags,
     /// Serve /metrics, /health/live and /health/ready at this address
     #[arg(long, value_name = "IP:PORT")]
     metrics: Option<SocketAddr>,
@@ -102,19 +102,20 @@ struct Running<'a> {
 
 impl Forward {
     pub async fn run(self) -> Result<()> {
+        let urls = self.urls.resolve();
         ensure!(
-            self.urls.are_given(),
+            urls.are_given(),
             "specify each member's API with --url: the forwarder checks that the members record who has paid"
         );
         let mut terminated = signal(SignalKind::terminate())?;
-        let (token, group) = (self.urls.token()?, self.wallet.receiving_group().await?);
+        let (token, group) = (urls.token()?, self.wallet.receiving_group().await?);
         let needed = members_needed(group.threshold(), group.quorum());
-        members::check_enough(&self.urls, needed).await?;
+        members::check_enough(&urls, needed).await?;
         let feeds = Feeds::new(needed, group.depths().final_);
         let reports = RefCell::new(Reports { feeds, capacities: Capacities::default() });
         tokio::select! {
             failed = self.forward(&group, &reports) => failed,
-            never = members::watch(&self.urls, token, group.id(), needed, &reports) => match never {},
+            never = members::watch(&urls, token, group.id(), needed, &reports) => match never {},
             _ = terminated.recv() => Ok(()),
         }
     }

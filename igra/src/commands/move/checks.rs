@@ -122,9 +122,17 @@ pub async fn warnings(groups: (&ClusterGroup, &ClusterGroup), old: &[GroupAnswer
         |group: &ClusterGroup| group.group.spec.api.tls_secret_ref.clone().map(|secret| secret.name);
     if let Some(secret) = certificate(groups.1).filter(|it| Some(it) == certificate(groups.0).as_ref()) {
         warnings.push(format!(
-            "both groups use the certificate in the Secret {secret}: clients reject it unless it names \
-             {}-api too",
+            "both groups use the certificate in the Secret {secret}: clients that call {}-api reject it \
+             unless it has that name too",
             groups.1.group.name_any()
+        ));
+    }
+    let name = groups.0.group.name_any();
+    if groups.1.group.spec.api.inherit_services.contains(&name) {
+        warnings.push(format!(
+            "the Service {name}-api will pass to the new group. First point readers of the old feed at the old \
+             members' own URLs, or they miss its last payments and late deposits: see \
+             docs/guides/replace-a-member.md"
         ));
     }
     if old.iter().all(|it| it.history().is_some_and(|history| history.incomplete.is_some())) {

@@ -1,22 +1,22 @@
-//! Shows how a relay is: as metrics, and as one line of its log whenever a trouble begins, changes or ends.
+//! Shows how a relay is: as metrics and probes, and as one line of its log whenever a trouble begins, changes or ends.
 
 use std::{collections::BTreeMap, mem, net::SocketAddr, num::NonZeroU32};
 
-use anyhow::{Context, Result};
-use axum::{Router, routing::get};
+use anyhow::Result;
 use governor::{DefaultDirectRateLimiter, Quota, RateLimiter};
 use prometheus::{
-    IntCounterVec, IntGauge, IntGaugeVec, Opts, Registry, TextEncoder,
-    register_int_counter_vec_with_registry, register_int_gauge_vec_with_registry,
-    register_int_gauge_with_registry,
+    IntCounterVec, IntGauge, IntGaugeVec, Opts, Registry, register_int_counter_vec_with_registry,
+    register_int_gauge_vec_with_registry, register_int_gauge_with_registry,
 };
-use tokio::net::TcpListener;
 
 use super::{
     scan::Scanner,
     state::{Pending, State, Waits},
 };
-use crate::terminal::Progress;
+use crate::{
+    health::{self, Failure},
+    terminal::Progress,
+};
 
 /// With any but `Validator`, `Member` and `Unconfirmed`, nothing is delivered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -52,8 +52,11 @@ const WAITS: [(Option<Waits>, &str); 6] = [
 /// A member can change the cause of a trouble in every round. After this many lines, the log gets one a minute about it.
 const BURST: NonZeroU32 = NonZeroU32::new(60).expect("60 is not 0");
 
+const PAUSED: &str = "deliveries are paused";
+
 pub struct Admin {
     troubles: BTreeMap<Trouble, Course>,
+    failure: Failure,
     trouble: IntGaugeVec,
     messages: IntGaugeVec,
     ended: IntCounterVec,
@@ -64,10 +67,21 @@ pub struct Admin {
 
 /// How one kind of trouble stands.
 struct Course {
-    is_present: bool,
+    cause: Option<String>,
     /// The cause that the log shows.
     logged: Option<String>,
     lines: DefaultDirectRateLimiter,
+}
+
+impl Trouble {
+    fn result(self) -> &'static str {
+        match self {
+            Self::Validator => "continuing without a validator",
+            Self::Member => "continuing without a member",
+            Self::Unconfirmed => "unconfirmed report",
+            Self::Origin | Self::Reorganisation | Self::Flag | Self::Members => PAUSED,
+        }
+    }
 }
 
 impl Admin {
@@ -78,7 +92,9 @@ impl Admin {
         let gauges =
             |name, help, label| register_int_gauge_vec_with_registry!(opts(name, help), &[label], registry);
         let ended = opts("ended_total", "Messages that the relayer has finished processing, by result.");
-        let admin = Self {
+        Ok(Self {
+            failure: health::serve(listen, registry.clone(), "the origin chain has not been read yet")
+                .await?,
             troubles: BTreeMap::new(),
             trouble: gauges("trouble", "1 while the relayer has a problem of this kind.", "kind")?,
             messages: gauges("messages", "Messages that are not final, by what they wait for.", "state")?,
@@ -93,27 +109,14 @@ impl Admin {
                 "The timestamp of the origin chain's newest block when a block last reached the required \
                  depth, or 0.",
             )?,
-        };
-        if let Some(address) = listen {
-            let listener =
-                TcpListener::bind(address).await.with_context(|| format!("could not listen on {address}"))?;
-            let text =
-                async move || TextEncoder::new().encode_to_string(&registry.gather()).unwrap_or_default();
-            tokio::spawn(axum::serve(listener, Router::new().route("/metrics", get(text))).into_future());
-        }
-        Ok(admin)
+        })
     }
 
     /// Notes that a trouble has this cause now, or is over.
     pub fn note(&mut self, trouble: Trouble, cause: Option<String>) {
         let course = self.troubles.entry(trouble).or_insert_with(Course::new);
         let Some(before) = course.change(cause.clone()) else { return };
-        let result = match trouble {
-            Trouble::Validator => "continuing without a validator",
-            Trouble::Member => "continuing without a member",
-            Trouble::Unconfirmed => "unconfirmed report",
-            _ => "deliveries are paused",
-        };
+        let result = trouble.result();
         match cause {
             Some(cause) => Progress::new().warn(format!("{result}: {cause}")),
             None => Progress::new().done(format!("resolved: {before}")),
@@ -125,8 +128,11 @@ impl Admin {
     }
 
     pub fn show(&self, state: &State, scanner: &Scanner) {
+        let mut pausing = self.troubles.iter().filter(|(trouble, _)| trouble.result() == PAUSED);
+        let cause = pausing.find_map(|(_, course)| course.cause.as_ref());
+        self.failure.send_replace(cause.map(|cause| format!("{PAUSED}: {cause}")));
         for (trouble, kind) in TROUBLES {
-            let is_present = self.troubles.get(&trouble).is_some_and(|course| course.is_present);
+            let is_present = self.troubles.get(&trouble).is_some_and(|course| course.cause.is_some());
             self.trouble.with_label_values(&[kind]).set(is_present.into());
         }
         for (waits, label) in WAITS {
@@ -144,12 +150,12 @@ impl Admin {
 impl Course {
     fn new() -> Self {
         let lines = RateLimiter::direct(Quota::per_minute(NonZeroU32::MIN).allow_burst(BURST));
-        Self { is_present: false, logged: None, lines }
+        Self { cause: None, logged: None, lines }
     }
 
     /// If the log gets a line, returns the cause that it has shown until now.
     fn change(&mut self, cause: Option<String>) -> Option<String> {
-        self.is_present = cause.is_some();
+        self.cause.clone_from(&cause);
         let is_news = cause != self.logged && self.lines.check().is_ok();
         is_news.then(|| mem::replace(&mut self.logged, cause).unwrap_or_default())
     }
@@ -166,6 +172,6 @@ mod tests {
         let lines = (0..10_000).filter_map(|round: u32| course.change(Some(round.to_string()))).count();
         course.change(None);
 
-        assert!((60..100).contains(&lines) && !course.is_present, "{lines}");
+        assert!((60..100).contains(&lines) && course.cause.is_none(), "{lines}");
     }
 }

@@ -128,6 +128,12 @@ impl Members {
     }
 
     async fn begin_round(&mut self) {
+        // The token's Secret can change while the pod runs.
+        if let Ok(token @ Some(_)) = self.urls.token()
+            && token != self.token
+        {
+            (self.token, self.searched) = (token, None);
+        }
         if self.searched.is_none_or(|searched| searched.elapsed() > SEARCH_AGAIN) {
             let signers = self.urls.signers(&self.token).await;
             self.all = Vec::from_iter(signers.into_iter().map(|signer| Member {

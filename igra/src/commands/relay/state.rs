@@ -143,7 +143,8 @@ impl StateFile {
         let state = saved.clone().unwrap_or_else(new);
         ensure!(
             state.route == route,
-            "{} belongs to a different route, {}: specify a new --state file",
+            "{} belongs to a different route, {}: specify a new --state file. For spec.relayer, delete its \
+             PVC and pod",
             path.display(),
             json!(state.route)
         );

@@ -6,20 +6,18 @@ use std::{
     time::{Duration, Instant},
 };
 
-use anyhow::{Context, Result};
-use axum::{Router, http::StatusCode, routing::get};
+use anyhow::Result;
 use igra_config::text::plural;
 use igra_scripts::deposit::Account;
 use prometheus::{
-    IntCounterVec, IntGauge, IntGaugeVec, Opts, Registry, TextEncoder,
-    register_int_counter_vec_with_registry, register_int_gauge_vec_with_registry,
-    register_int_gauge_with_registry,
+    IntCounterVec, IntGauge, IntGaugeVec, Opts, Registry, register_int_counter_vec_with_registry,
+    register_int_gauge_vec_with_registry, register_int_gauge_with_registry,
 };
-use tokio::{net::TcpListener, sync::watch};
 
 use super::{feeds::BLOCKS_PER_SECOND, schedule::Schedule, survey::Holding};
 use crate::{
     commands::deposits::waiting::State,
+    health::{self, Failure},
     terminal::{Bar, Progress, now},
 };
 
@@ -38,7 +36,8 @@ pub enum Trouble {
 type Causes = BTreeMap<Trouble, String>;
 
 pub struct Admin {
-    causes: watch::Sender<Causes>,
+    causes: Causes,
+    failure: Failure,
     /// The last cause that the log shows, and since when.
     logged: BTreeMap<Trouble, (Option<String>, Instant)>,
     scan: Option<Bar>,
@@ -82,9 +81,10 @@ impl Admin {
             .set(watched.into());
         let submissions =
             opts("submissions_total", "Submitted forwards, including repeated ones, by result.");
-        let (causes, shown) = watch::channel(Causes::from([(Trouble::Node, "not connected yet".to_owned())]));
+        let starting = "not connected yet";
         let admin = Self {
-            causes,
+            causes: Causes::from([(Trouble::Node, starting.to_owned())]),
+            failure: health::serve(listen, registry.clone(), starting).await?,
             logged: BTreeMap::new(),
             scan: None,
             trouble: gauges("trouble", "1 while the forwarder has a problem of this kind.", "kind")?,
@@ -106,20 +106,15 @@ impl Admin {
             scanned: gauge("scan_timestamp_seconds", "When the last scan of all addresses ended, or 0.")?,
         };
         admin.show_troubles();
-        if let Some(address) = listen {
-            let listener =
-                TcpListener::bind(address).await.with_context(|| format!("could not listen on {address}"))?;
-            tokio::spawn(axum::serve(listener, routes(registry, shown)).into_future());
-        }
         Ok(admin)
     }
 
     /// Notes that a trouble has this cause, or is over.
     pub fn note(&mut self, trouble: Trouble, cause: Option<String>) {
-        self.causes.send_modify(|causes| {
-            causes.remove(&trouble);
-            causes.extend(cause.clone().map(|cause| (trouble, cause)));
-        });
+        self.causes.remove(&trouble);
+        self.causes.extend(cause.clone().map(|cause| (trouble, cause)));
+        let pause = self.causes.iter().find(|(trouble, _)| trouble.pauses());
+        self.failure.send_replace(pause.map(|(_, cause)| format!("forwarding is paused: {cause}")));
         self.show_troubles();
         let (before, may_log) = match self.logged.get(&trouble) {
             Some((before, since)) => (before.clone(), since.elapsed() >= QUIET),
@@ -169,26 +164,8 @@ impl Admin {
 
     fn show_troubles(&self) {
         for trouble in Trouble::ALL {
-            let is_present = self.causes.borrow().contains_key(&trouble);
+            let is_present = self.causes.contains_key(&trouble);
             self.trouble.with_label_values(&[trouble.label()]).set(is_present.into());
         }
-    }
-}
-
-/// The server shares the forwarder's only thread, and each of the forwarder's waits has a timeout. So a response shows that
-/// the forwarder is alive.
-fn routes(registry: Registry, causes: watch::Receiver<Causes>) -> Router {
-    let metrics = async move || TextEncoder::new().encode_to_string(&registry.gather()).unwrap_or_default();
-    let ready = async move || readiness(&causes);
-    Router::new()
-        .route("/metrics", get(metrics))
-        .route("/health/live", get(async || "ok\n"))
-        .route("/health/ready", get(ready))
-}
-
-fn readiness(causes: &watch::Receiver<Causes>) -> (StatusCode, String) {
-    match causes.borrow().iter().find(|(trouble, _)| trouble.pauses()) {
-        Some((_, cause)) => (StatusCode::SERVICE_UNAVAILABLE, format!("forwarding is paused: {cause}\n")),
-        None => (StatusCode::OK, "ok\n".to_owned()),
     }
 }

@@ -1,0 +1,90 @@
+//! Tests `igra backup --every` as the operator runs it: with manifests, URLs and no cluster.
+
+use std::{fs, future::pending, process::Stdio, time::Duration};
+
+use anyhow::{Result, ensure};
+use igra_devnet::{Fleet, Profile, Testbed, TestbedOptions, signer_binary};
+use igra_group::{SOMPI_PER_KAS, Sompi};
+use serde_json::json;
+use tokio::{
+    io::{AsyncBufReadExt, BufReader},
+    process::Command,
+    time::timeout,
+};
+
+const SAVED: &str = "new audit log entries";
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn old_backups_give_way_to_new_ones_but_not_to_restarts_or_to_members_without_their_databases() {
+    let mut options = TestbedOptions::new(Profile::Production, Sompi(1_000 * SOMPI_PER_KAS));
+    options.pruning_depth = 600;
+    let work = async |testbed: &mut Testbed| {
+        let fleet = &mut testbed.fleet;
+        write_manifests(fleet)?;
+
+        let first = back_up_until(fleet, "1h", &[SAVED]).await?;
+        let restarted = back_up_until(fleet, "1h", &[SAVED]).await?;
+        let repeated = back_up_until(fleet, "1s", &[SAVED, SAVED]).await?;
+        for signer in &mut fleet.signers {
+            signer.kill().await?;
+            fs::remove_dir_all(&signer.data_dir)?;
+            fs::create_dir(&signer.data_dir)?;
+        }
+        fleet.start_signers()?;
+        let after_loss = back_up_until(fleet, "1s", &["left unchanged for `igra recover`"]).await?;
+        Ok([first, restarted, repeated, after_loss])
+    };
+
+    let [first, restarted, repeated, after_loss] =
+        Testbed::run(&options, pending(), work).await.unwrap().unwrap();
+
+    assert_eq!((first, restarted), (vec![1], vec![1, 2]));
+    assert!(repeated[0] >= 3, "{repeated:?}");
+    assert_eq!(after_loss, repeated);
+}
+
+fn write_manifests(fleet: &Fleet) -> Result<()> {
+    let members = Vec::from_iter(fleet.group.members().iter().map(|it| {
+        json!({
+            "name": it.name, "publicKey": it.key.to_string(), "transportId": it.transport.to_string(),
+            "local": {"keySecretRef": {"name": it.name}},
+        })
+    }));
+    let group = json!({
+        "network": "simnet", "threshold": 2, "members": members, "policyRef": {"name": "till"},
+        "kaspaNode": {"endpoints": ["grpc://kaspad:16510"]}, "storage": {"size": "1Gi"}, "api": {},
+    });
+    for (kind, spec) in [("SignerGroup", group), ("GroupPolicy", json!({}))] {
+        let manifest = json!({"apiVersion": "igra.dev/v1alpha1", "kind": kind, "metadata": {"name": "till"}, "spec": spec});
+        fs::write(fleet.folder().join(kind), manifest.to_string())?;
+    }
+    Ok(())
+}
+
+/// Kills the command when it has logged these texts, and returns the numbers of the backups.
+async fn back_up_until(fleet: &Fleet, every: &str, texts: &[&str]) -> Result<Vec<u32>> {
+    let mut igra = Command::new(signer_binary(None)?.with_file_name("igra"));
+    igra.args("backup --config SignerGroup --policy GroupPolicy --to saved --keep 1".split(' '));
+    igra.args(["--access", ".", "--member-cert", "tls.crt", "--every", every]);
+    for signer in &fleet.signers {
+        // The certificate lacks this name, as it may lack a pod's.
+        let url = format!("--url={}={}", signer.name, signer.api.url());
+        igra.arg(url.replace("127.0.0.1", "localhost"));
+    }
+    igra.current_dir(fleet.folder()).env_clear().stderr(Stdio::piped()).kill_on_drop(true);
+    let (mut igra, mut log) = (igra.spawn()?, String::new());
+    let mut stderr = BufReader::new(igra.stderr.take().unwrap());
+    for text in texts {
+        let start = log.len();
+        while !log[start..].contains(text) {
+            let read = timeout(Duration::from_secs(200), stderr.read_line(&mut log)).await;
+            ensure!(matches!(read, Ok(Ok(1..))) && log.lines().count() < 500, "no {text:?} in:\n{log}");
+        }
+    }
+    igra.kill().await?;
+    let folders = fs::read_dir(fleet.folder().join("saved/till"))?.flatten();
+    let mut numbers: Vec<u32> =
+        folders.filter_map(|it| it.file_name().to_str()?.split_once('-')?.0.parse().ok()).collect();
+    numbers.sort_unstable();
+    Ok(numbers)
+}
