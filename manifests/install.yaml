@@ -41,6 +41,11 @@ spec:
     - namespaceSelector: {}
       podSelector:
         matchLabels: {app.kubernetes.io/name: igra-signer}
+  - ports: [{port: 9090, protocol: TCP}]
+    to:
+    - namespaceSelector: {}
+      podSelector:
+        matchLabels: {app.kubernetes.io/name: igra-companion}
 ---
 # Source: igra-operator/templates/poddisruptionbudget.yaml
 apiVersion: policy/v1
@@ -1162,7 +1167,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: An m-of-n Kaspa multisig wallet and its signers. This version has 435 fields
+        description: An m-of-n Kaspa multisig wallet and its signers. This version has 512 fields
         properties:
           metadata:
             properties:
@@ -1186,6 +1191,18 @@ spec:
                     enum:
                     - none
                     type: string
+                  inheritServices:
+                    description: |-
+                      The names of earlier groups in this namespace whose Service `NAME-api` this group takes over, so that clients
+                      keep their URL after a move. This happens once this group can pay, and the group that has the Service names a
+                      `successor` in its policy or is deleted. The Service gets this group's `port`.
+                    items:
+                      maxLength: 36
+                      pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
+                      type: string
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-type: set
                   port:
                     default: 8080
                     description: |-
@@ -1285,6 +1302,149 @@ spec:
                       entries show who was paid, how much, and who approved the payment.
                     type: boolean
                 type: object
+              backup:
+                description: |-
+                  Backs the group up to an S3 bucket at a fixed interval, from the pod `GROUP--backup-0`. The condition
+                  `BackupReady` shows whether the last backup succeeded.
+                properties:
+                  egressPorts:
+                    description: |-
+                      Additional TCP ports to which the pod's NetworkPolicy allows connections. List the port of any URL that is in a
+                      Secret, because the operator cannot read it.
+                    items:
+                      format: int32
+                      maximum: 65535
+                      minimum: 1
+                      type: integer
+                    maxItems: 16
+                    type: array
+                  every:
+                    description: |-
+                      The time between two backups, for example `30m`. Keep it well below a Kaspa node's pruning window of about 30
+                      hours. Defaults to `1h`.
+                    maxLength: 20
+                    type: string
+                    x-kubernetes-validations:
+                    - message: every must be a duration, for example 30s, 90m, 24h or 1h30m
+                      rule: self.matches('^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$') && self != '' && duration(self) >= duration('1s')
+                  keep:
+                    description: How many backups to keep. Each contains the full payment history. Audit logs are never deleted. Defaults to 48.
+                    format: int64
+                    maximum: 1000000
+                    minimum: 1
+                    type: integer
+                  resources:
+                    description: The CPU and memory requests and limits of the pod. The defaults are the same as for `spec.resources`.
+                    properties:
+                      limits:
+                        description: The maximum CPU and memory that the container may use.
+                        properties:
+                          cpu:
+                            description: CPU as a Kubernetes quantity, for example `500m` for half a core.
+                            maxLength: 20
+                            type: string
+                            x-kubernetes-validations:
+                            - message: cpu must be a positive quantity, for example 10Gi or 500m
+                              rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
+                          memory:
+                            description: Memory as a Kubernetes quantity, for example `512Mi`.
+                            maxLength: 20
+                            type: string
+                            x-kubernetes-validations:
+                            - message: memory must be a positive quantity, for example 10Gi or 500m
+                              rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
+                        type: object
+                      requests:
+                        description: The CPU and memory that are reserved for the container.
+                        properties:
+                          cpu:
+                            description: CPU as a Kubernetes quantity, for example `500m` for half a core.
+                            maxLength: 20
+                            type: string
+                            x-kubernetes-validations:
+                            - message: cpu must be a positive quantity, for example 10Gi or 500m
+                              rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
+                          memory:
+                            description: Memory as a Kubernetes quantity, for example `512Mi`.
+                            maxLength: 20
+                            type: string
+                            x-kubernetes-validations:
+                            - message: memory must be a positive quantity, for example 10Gi or 500m
+                              rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
+                        type: object
+                    type: object
+                  s3:
+                    description: The S3 server and the credentials for it.
+                    properties:
+                      ca:
+                        description: The PEM certificate of the server's private CA. Public CAs are always trusted.
+                        maxLength: 16384
+                        minLength: 1
+                        type: string
+                      checksum:
+                        description: Set to true to send a SHA-256 checksum with each upload, which a bucket with Object Lock requires.
+                        type: boolean
+                      credentialsSecretRef:
+                        description: |-
+                          The Secret with the keys `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`. It may also have `AWS_SESSION_TOKEN`,
+                          `AWS_REGION`, `AWS_ENDPOINT_URL` and `AWS_CHECKSUM_ALGORITHM`. Delete the pod after you change the Secret.
+                        properties:
+                          name:
+                            description: The name of the object, which must be in the same namespace.
+                            maxLength: 253
+                            minLength: 1
+                            type: string
+                            x-kubernetes-validations:
+                            - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
+                              rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                        required:
+                        - name
+                        type: object
+                      endpoint:
+                        description: The URL of a server other than Amazon's. Replaces `AWS_ENDPOINT_URL` of the Secret.
+                        maxLength: 512
+                        pattern: ^https?://[^\s@]+$
+                        type: string
+                      region:
+                        description: The bucket's region. Replaces `AWS_REGION` of the Secret.
+                        maxLength: 64
+                        pattern: ^[-_a-zA-Z0-9]+$
+                        type: string
+                      roleArn:
+                        description: |-
+                          For workload identity, instead of `credentialsSecretRef`: the IAM role that the pod assumes with a token of its
+                          ServiceAccount. The token's audience is `sts.amazonaws.com`.
+                        maxLength: 2048
+                        pattern: ^arn:\S+$
+                        type: string
+                    type: object
+                    x-kubernetes-validations:
+                    - message: set only one of credentialsSecretRef and roleArn
+                      rule: '!has(self.credentialsSecretRef) || !has(self.roleArn)'
+                  to:
+                    description: The backup location, as `s3://BUCKET/PREFIX`. Each group gets its own subdirectory.
+                    maxLength: 512
+                    pattern: ^s3://[^\s/]+(/\S*)?$
+                    type: string
+                  tokenSecretRef:
+                    description: |-
+                      The Secret whose key `api.token` holds a token for the group's API. The token needs the role `read`, and the
+                      relayer's also needs `submit`. Required unless `spec.api.auth` is `none`.
+                    properties:
+                      name:
+                        description: The name of the object, which must be in the same namespace.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                        x-kubernetes-validations:
+                        - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
+                          rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                    required:
+                    - name
+                    type: object
+                required:
+                - to
+                type: object
               depths:
                 description: |-
                   How deep in the chain a transaction must be before the group relies on it. Depths are measured in DAA score,
@@ -1334,6 +1494,115 @@ spec:
                   the threshold result in a different address, the group is invalid and the operator creates no pods for it.
                 maxLength: 90
                 type: string
+              forwarder:
+                description: |-
+                  Moves deposits from their deposit addresses to the group, from the pod `GROUP--forwarder-0`. The condition
+                  `ForwarderReady` shows whether the forwarder works.
+                properties:
+                  accounts:
+                    description: How many accounts you have, from account 0. A tenth more, and at least 1000 more, are forwarded as a margin.
+                    format: int64
+                    maximum: 100000000
+                    minimum: 1
+                    type: integer
+                  egressPorts:
+                    description: |-
+                      Additional TCP ports to which the pod's NetworkPolicy allows connections. List the port of any URL that is in a
+                      Secret, because the operator cannot read it.
+                    items:
+                      format: int32
+                      maximum: 65535
+                      minimum: 1
+                      type: integer
+                    maxItems: 16
+                    type: array
+                  kaspaNode:
+                    description: The Kaspa nodes of the forwarder. Defaults to those of the local members.
+                    properties:
+                      endpoints:
+                        description: |-
+                          The gRPC endpoints of the Kaspa nodes, as `grpc://host:port`. If there are several, the signer prefers the
+                          healthiest.
+                        items:
+                          maxLength: 268
+                          type: string
+                        maxItems: 8
+                        minItems: 1
+                        type: array
+                        x-kubernetes-list-type: set
+                        x-kubernetes-validations:
+                        - messageExpression: '''an endpoint must be grpc://host:port; wrong: %s''.format([self.filter(e, !e.matches(''^grpc://(\\[[0-9a-fA-F:.]+\\]|[a-zA-Z0-9]([-a-zA-Z0-9.]*[a-zA-Z0-9])?):[1-9][0-9]{0,4}$''))])'
+                          rule: self.all(e, e.matches('^grpc://(\\[[0-9a-fA-F:.]+\\]|[a-zA-Z0-9]([-a-zA-Z0-9.]*[a-zA-Z0-9])?):[1-9][0-9]{0,4}$'))
+                    required:
+                    - endpoints
+                    type: object
+                  remoteUrls:
+                    description: The API URL of each member that runs in another cluster. The forwarder sends its token to these URLs.
+                    items:
+                      maxLength: 512
+                      pattern: ^https?://[^\s@]+$
+                      type: string
+                    maxItems: 15
+                    type: array
+                  resources:
+                    description: The CPU and memory requests and limits of the pod. The defaults are the same as for `spec.resources`.
+                    properties:
+                      limits:
+                        description: The maximum CPU and memory that the container may use.
+                        properties:
+                          cpu:
+                            description: CPU as a Kubernetes quantity, for example `500m` for half a core.
+                            maxLength: 20
+                            type: string
+                            x-kubernetes-validations:
+                            - message: cpu must be a positive quantity, for example 10Gi or 500m
+                              rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
+                          memory:
+                            description: Memory as a Kubernetes quantity, for example `512Mi`.
+                            maxLength: 20
+                            type: string
+                            x-kubernetes-validations:
+                            - message: memory must be a positive quantity, for example 10Gi or 500m
+                              rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
+                        type: object
+                      requests:
+                        description: The CPU and memory that are reserved for the container.
+                        properties:
+                          cpu:
+                            description: CPU as a Kubernetes quantity, for example `500m` for half a core.
+                            maxLength: 20
+                            type: string
+                            x-kubernetes-validations:
+                            - message: cpu must be a positive quantity, for example 10Gi or 500m
+                              rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
+                          memory:
+                            description: Memory as a Kubernetes quantity, for example `512Mi`.
+                            maxLength: 20
+                            type: string
+                            x-kubernetes-validations:
+                            - message: memory must be a positive quantity, for example 10Gi or 500m
+                              rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
+                        type: object
+                    type: object
+                  tokenSecretRef:
+                    description: |-
+                      The Secret whose key `api.token` holds a token for the group's API. The token needs the role `read`, and the
+                      relayer's also needs `submit`. Required unless `spec.api.auth` is `none`.
+                    properties:
+                      name:
+                        description: The name of the object, which must be in the same namespace.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                        x-kubernetes-validations:
+                        - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
+                          rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                    required:
+                    - name
+                    type: object
+                required:
+                - accounts
+                type: object
               gossip:
                 default:
                   port: 31120
@@ -2038,7 +2307,7 @@ spec:
                           description: The CPU and memory requests and limits of this member. Replaces `spec.resources` as a whole.
                           properties:
                             limits:
-                              description: The maximum CPU and memory that the signer's container may use.
+                              description: The maximum CPU and memory that the container may use.
                               properties:
                                 cpu:
                                   description: CPU as a Kubernetes quantity, for example `500m` for half a core.
@@ -2056,7 +2325,7 @@ spec:
                                     rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
                               type: object
                             requests:
-                              description: The CPU and memory that are reserved for the signer's container.
+                              description: The CPU and memory that are reserved for the container.
                               properties:
                                 cpu:
                                   description: CPU as a Kubernetes quantity, for example `500m` for half a core.
@@ -2102,6 +2371,50 @@ spec:
                           default: false
                           description: Set to true to stop this member's pod.
                           type: boolean
+                        vault:
+                          description: |-
+                            The Vault server that unwraps this member's keys when its signer starts. `igra keys wrap` wraps the keys. The
+                            audience of the member's token depends on `address`, `ca` and the mounts, so update the role in Vault before you
+                            change one of them.
+                          properties:
+                            address:
+                              description: The server's URL, as `https://host` or `https://host:port`.
+                              maxLength: 270
+                              pattern: ^https://[^\s/@?#]+/?$
+                              type: string
+                            authMount:
+                              default: jwt
+                              description: The mount path of the JWT auth method.
+                              maxLength: 255
+                              pattern: ^[A-Za-z0-9][A-Za-z0-9_.-]*$
+                              type: string
+                            ca:
+                              description: The PEM certificates of the only CAs that the member trusts for this server.
+                              maxLength: 16384
+                              minLength: 1
+                              type: string
+                            key:
+                              description: The name of the member's transit key.
+                              maxLength: 255
+                              pattern: ^[A-Za-z0-9][A-Za-z0-9_.-]*$
+                              type: string
+                            role:
+                              description: The role with which the member logs in. Bind it to the member's ServiceAccount, `GROUP-MEMBER`.
+                              maxLength: 255
+                              pattern: ^[A-Za-z0-9][A-Za-z0-9_.-]*$
+                              type: string
+                            transitMount:
+                              default: transit
+                              description: The mount path of the transit engine.
+                              maxLength: 255
+                              pattern: ^[A-Za-z0-9][A-Za-z0-9_.-]*$
+                              type: string
+                          required:
+                          - address
+                          - ca
+                          - key
+                          - role
+                          type: object
                       required:
                       - keySecretRef
                       type: object
@@ -2197,7 +2510,7 @@ spec:
               networkPolicy:
                 description: |-
                   The NetworkPolicy that the operator creates for the signers. It lets them connect only to each other, to DNS and
-                  to the ports of their Kaspa nodes. If the group has remote members, the signers may also connect to any UDP port
+                  to the ports of their Kaspa nodes and of Vault. If the group has remote members, the signers may also connect to any UDP port
                   and to the API's TCP port on any host, and any host may connect to their gossip port.
                 properties:
                   apiFrom:
@@ -3013,13 +3326,229 @@ spec:
                 maximum: 15
                 minimum: 1
                 type: integer
+              relayer:
+                description: |-
+                  Delivers the messages of a Hyperlane bridge to the group, from the pod `GROUP--relayer-0`. The condition
+                  `RelayerReady` shows whether the relayer works. Its PVC is kept when you remove this field.
+                properties:
+                  callsPerSecond:
+                    description: The maximum number of calls per second to the origin chain's node. Defaults to 5.
+                    format: int64
+                    maximum: 1000000
+                    minimum: 1
+                    type: integer
+                  checkpoints:
+                    description: 'The location of each validator''s checkpoints: an HTTP URL, `s3://BUCKET/REGION/FOLDER` or `gs://BUCKET/FOLDER`.'
+                    items:
+                      maxLength: 512
+                      pattern: ^(https?|s3|gs)://\S+$
+                      type: string
+                    maxItems: 50
+                    minItems: 1
+                    type: array
+                  depth:
+                    description: |-
+                      How many blocks must follow a message before it is delivered. No reorganisation may ever be this deep. By
+                      default the relayer waits until the message's block is finalized.
+                    format: int64
+                    minimum: 0
+                    type: integer
+                  dismiss:
+                    description: The ids of messages to skip. Each must be cancelled, permanently unpayable, or reverted on the origin chain.
+                    items:
+                      maxLength: 66
+                      pattern: ^(0x)?[0-9a-fA-F]{64}$
+                      type: string
+                    maxItems: 5000
+                    type: array
+                  egressPorts:
+                    description: |-
+                      Additional TCP ports to which the pod's NetworkPolicy allows connections. List the port of any URL that is in a
+                      Secret, because the operator cannot read it.
+                    items:
+                      format: int32
+                      maximum: 65535
+                      minimum: 1
+                      type: integer
+                    maxItems: 16
+                    type: array
+                  fromBlock:
+                    description: A block before the bridge's first message. A relayer without saved state starts to read there.
+                    format: int64
+                    minimum: 0
+                    type: integer
+                  mailbox:
+                    description: The address of the Mailbox contract on the origin chain.
+                    maxLength: 42
+                    pattern: ^(0x)?[0-9a-fA-F]{40}$
+                    type: string
+                  maxBlocks:
+                    description: The maximum number of blocks per call. Defaults to 2000.
+                    format: int64
+                    maximum: 1000000000
+                    minimum: 1
+                    type: integer
+                  originSecretRef:
+                    description: |-
+                      The Secret whose key `ORIGIN_RPC` holds the URL of a node of the origin chain. If the URL's port is not 443, add
+                      it to `egressPorts`.
+                    properties:
+                      name:
+                        description: The name of the object, which must be in the same namespace.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                        x-kubernetes-validations:
+                        - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
+                          rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                    required:
+                    - name
+                    type: object
+                  poll:
+                    description: How long the relayer waits when there is nothing to do. Defaults to `2s`.
+                    maxLength: 20
+                    type: string
+                    x-kubernetes-validations:
+                    - message: poll must be a duration, for example 30s, 90m, 24h or 1h30m
+                      rule: self.matches('^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$') && self != '' && duration(self) >= duration('1s')
+                  remoteUrls:
+                    description: The API URL of each member that runs in another cluster. The relayer sends its token to these URLs.
+                    items:
+                      maxLength: 512
+                      pattern: ^https?://[^\s@]+$
+                      type: string
+                    maxItems: 15
+                    type: array
+                  requireProofs:
+                    description: |-
+                      Set to false only while a member's signer lacks the method `hyperlane.proof`. The relayer then believes a single
+                      member that reports an unknown message. Defaults to true.
+                    type: boolean
+                  resources:
+                    description: The CPU and memory requests and limits of the pod. The defaults are the same as for `spec.resources`.
+                    properties:
+                      limits:
+                        description: The maximum CPU and memory that the container may use.
+                        properties:
+                          cpu:
+                            description: CPU as a Kubernetes quantity, for example `500m` for half a core.
+                            maxLength: 20
+                            type: string
+                            x-kubernetes-validations:
+                            - message: cpu must be a positive quantity, for example 10Gi or 500m
+                              rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
+                          memory:
+                            description: Memory as a Kubernetes quantity, for example `512Mi`.
+                            maxLength: 20
+                            type: string
+                            x-kubernetes-validations:
+                            - message: memory must be a positive quantity, for example 10Gi or 500m
+                              rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
+                        type: object
+                      requests:
+                        description: The CPU and memory that are reserved for the container.
+                        properties:
+                          cpu:
+                            description: CPU as a Kubernetes quantity, for example `500m` for half a core.
+                            maxLength: 20
+                            type: string
+                            x-kubernetes-validations:
+                            - message: cpu must be a positive quantity, for example 10Gi or 500m
+                              rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
+                          memory:
+                            description: Memory as a Kubernetes quantity, for example `512Mi`.
+                            maxLength: 20
+                            type: string
+                            x-kubernetes-validations:
+                            - message: memory must be a positive quantity, for example 10Gi or 500m
+                              rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
+                        type: object
+                    type: object
+                  s3:
+                    description: The S3 server and the credentials, for checkpoints in a private bucket.
+                    properties:
+                      ca:
+                        description: The PEM certificate of the server's private CA. Public CAs are always trusted.
+                        maxLength: 16384
+                        minLength: 1
+                        type: string
+                      checksum:
+                        description: Set to true to send a SHA-256 checksum with each upload, which a bucket with Object Lock requires.
+                        type: boolean
+                      credentialsSecretRef:
+                        description: |-
+                          The Secret with the keys `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`. It may also have `AWS_SESSION_TOKEN`,
+                          `AWS_REGION`, `AWS_ENDPOINT_URL` and `AWS_CHECKSUM_ALGORITHM`. Delete the pod after you change the Secret.
+                        properties:
+                          name:
+                            description: The name of the object, which must be in the same namespace.
+                            maxLength: 253
+                            minLength: 1
+                            type: string
+                            x-kubernetes-validations:
+                            - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
+                              rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                        required:
+                        - name
+                        type: object
+                      endpoint:
+                        description: The URL of a server other than Amazon's. Replaces `AWS_ENDPOINT_URL` of the Secret.
+                        maxLength: 512
+                        pattern: ^https?://[^\s@]+$
+                        type: string
+                      region:
+                        description: The bucket's region. Replaces `AWS_REGION` of the Secret.
+                        maxLength: 64
+                        pattern: ^[-_a-zA-Z0-9]+$
+                        type: string
+                      roleArn:
+                        description: |-
+                          For workload identity, instead of `credentialsSecretRef`: the IAM role that the pod assumes with a token of its
+                          ServiceAccount. The token's audience is `sts.amazonaws.com`.
+                        maxLength: 2048
+                        pattern: ^arn:\S+$
+                        type: string
+                    type: object
+                    x-kubernetes-validations:
+                    - message: set only one of credentialsSecretRef and roleArn
+                      rule: '!has(self.credentialsSecretRef) || !has(self.roleArn)'
+                  source:
+                    description: |-
+                      The name of a `hyperlane` source in the group's policy. The relayer uses its `treeHook`, `sender` and
+                      `destination`.
+                    maxLength: 64
+                    minLength: 1
+                    type: string
+                  tokenSecretRef:
+                    description: |-
+                      The Secret whose key `api.token` holds a token for the group's API. The token needs the role `read`, and the
+                      relayer's also needs `submit`. Required unless `spec.api.auth` is `none`.
+                    properties:
+                      name:
+                        description: The name of the object, which must be in the same namespace.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                        x-kubernetes-validations:
+                        - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
+                          rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                    required:
+                    - name
+                    type: object
+                required:
+                - checkpoints
+                - fromBlock
+                - mailbox
+                - originSecretRef
+                - source
+                type: object
               resources:
                 description: |-
                   The CPU and memory requests and limits of each local member that has no `resources` of its own. By default a
                   member requests `50m` of CPU and `64Mi` of memory, and has a memory limit of `512Mi` and no CPU limit.
                 properties:
                   limits:
-                    description: The maximum CPU and memory that the signer's container may use.
+                    description: The maximum CPU and memory that the container may use.
                     properties:
                       cpu:
                         description: CPU as a Kubernetes quantity, for example `500m` for half a core.
@@ -3037,7 +3566,7 @@ spec:
                           rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
                     type: object
                   requests:
-                    description: The CPU and memory that are reserved for the signer's container.
+                    description: The CPU and memory that are reserved for the container.
                     properties:
                       cpu:
                         description: CPU as a Kubernetes quantity, for example `500m` for half a core.
@@ -3056,7 +3585,9 @@ spec:
                     type: object
                 type: object
               restartRevision:
-                description: An arbitrary string. Change it to restart the local members one at a time.
+                description: |-
+                  An arbitrary string. Change it to restart the local members one at a time. The pods of `backup`, `relayer` and
+                  `forwarder` restart too.
                 type: string
               rollout:
                 description: Settings for rollouts, in which the operator restarts the local members one at a time to apply a change.
@@ -3130,7 +3661,7 @@ spec:
                 default: false
                 description: |-
                   Set to true to stop the pods of all local members. This works even if the group is invalid. When the last pod is
-                  gone, the condition `Ready` has the reason `Suspended`.
+                  gone, the condition `Ready` has the reason `Suspended`. It also stops `backup`, `relayer` and `forwarder`.
                 type: boolean
               threshold:
                 description: 'The number of members that must sign a transaction: the m of m-of-n. At least 2 on mainnet. Cannot be changed.'
@@ -3544,7 +4075,7 @@ spec:
           limits:
             memory: 128Mi
           requests:
-            cpu: 20m
+            cpu: 250m
             memory: 32Mi
         securityContext: {"allowPrivilegeEscalation":false,"capabilities":{"drop":["ALL"]},"readOnlyRootFilesystem":true}
         args:
@@ -3586,28 +4117,51 @@ spec:
   matchConditions:
   - name: by-the-operator
     expression: request.userInfo.username == 'system:serviceaccount:igra-system:igra-operator'
+  # Only a companion's name ends like this. The name also fixes the pod's service account and PVC.
+  - name: member-or-companion
+    expression: object.metadata.name.matches('--[a-z0-9]+$') == false
   # Stopping a member must work whatever its pod looks like.
   - name: not-only-stopping
     expression: oldObject == null || object.spec.replicas != 0 || object.spec.template != oldObject.spec.template
   variables:
   - {name: pod, expression: dyn(object.spec.template.spec)}
-  - {name: signer, expression: "variables.pod.containers[0]"}
+  - {name: container, expression: "variables.pod.containers[0]"}
   validations:
-  - message: a member may have only one pod, with one container
+  - message: a StatefulSet may have only one pod, with one container
     expression: >-
       object.spec.replicas <= 1 && size(variables.pod.containers) == 1 && !has(variables.pod.initContainers)
   - message: the image must be signerImage or one of signerImages in the values of the operator's chart
     expression: >-
-      variables.signer.image in ["igra.dev/signer:0.2.0"]
+      variables.container.image in ["igra.dev/signer:0.2.0"]
+  - message: hooks and probes may run no other command, and may contact no other host
+    expression: >-
+      !has(variables.container.lifecycle) && ['startupProbe', 'livenessProbe', 'readinessProbe'].all(p,
+      !(p in variables.container) || has(variables.container[p].httpGet) && !has(variables.container[p].httpGet.host))
+  - message: volumes and the termination message must be at their usual paths
+    expression: >-
+      variables.container.terminationMessagePath == '/dev/termination-log' &&
+      variables.container.?volumeMounts.orValue([]).all(m, !has(m.subPath) && !has(m.subPathExpr) &&
+      m.mountPath == (m.name == 'data' ? '/var/lib/igra' : m.name == 'tmp' ? '/tmp' : '/etc/igra/' + m.name))
+  - message: the pod may not change DNS resolution, because the owners identify Kaspa nodes by host name
+    expression: >-
+      !has(variables.pod.hostAliases) && !has(variables.pod.dnsConfig) && variables.pod.dnsPolicy == 'ClusterFirst'
+  - message: the pod may have no privileges, no service account token and no access to its Kubernetes node
+    expression: >-
+      !variables.pod.?automountServiceAccountToken.orValue(true) &&
+      variables.pod.?serviceAccountName.orValue('') == object.metadata.name &&
+      !has(variables.pod.hostNetwork) && !has(variables.pod.hostPID) && !has(variables.pod.hostIPC) &&
+      variables.container.?ports.orValue([]).all(p, !has(p.hostPort)) &&
+      variables.pod.?securityContext.?runAsNonRoot.orValue(false) &&
+      size(variables.container.securityContext) == 3 && variables.container.securityContext.readOnlyRootFilesystem &&
+      !variables.container.securityContext.allowPrivilegeEscalation &&
+      !has(variables.container.securityContext.capabilities.add)
   - message: the container may run no other command than the signer
     expression: >-
-      !has(variables.signer.command) && !has(variables.signer.lifecycle) &&
-      variables.signer.?args.orValue([]) == ['run', '--config', '/etc/igra/config/config.yaml'] &&
-      !variables.signer.?startupProbe.?exec.hasValue() && !variables.signer.?livenessProbe.?exec.hasValue() &&
-      !variables.signer.?readinessProbe.?exec.hasValue()
+      !has(variables.container.command) &&
+      variables.container.?args.orValue([]) == ['run', '--config', '/etc/igra/config/config.yaml']
   - message: the container may have no other environment variables than the signer's own, and none from a Secret
     expression: >-
-      !has(variables.signer.envFrom) && variables.signer.?env.orValue([]).all(e,
+      !has(variables.container.envFrom) && variables.container.?env.orValue([]).all(e,
       e.name in ['IGRA_LOG_SETTINGS_FILE', 'IGRA_VOLUME_ID'] &&
       (!has(e.valueFrom) || has(e.valueFrom.configMapKeyRef)))
   - message: the pod may have no other volumes than its configuration, keys, tokens, TLS certificate and own PVC
@@ -3618,12 +4172,58 @@ spec:
       v.name == 'keys' ? v.?secret.?items.orValue([]).map(i, i.key) == ['signing.key', 'transport.key'] :
       v.name == 'password' ? v.?secret.?items.orValue([]).map(i, i.key) == ['key.password'] :
       v.name == 'tls' ? v.?secret.?items.orValue([]).map(i, i.key) == ['tls.crt', 'tls.key'] :
+      v.name == 'vault' ? has(v.projected) :
       v.name == 'tokens' && v.?secret.?items.orValue([]).map(i, i.key) == ['tokens.yaml'])
+  # The API server accepts no token with such an audience.
+  - message: the volume vault may hold only one service account token, for an igra audience and for 600 seconds
+    expression: >-
+      variables.pod.?volumes.orValue([]).all(v, v.name != 'vault' ||
+      v.?projected.?sources.orValue([]).map(s, s.?serviceAccountToken.?audience.orValue('').startsWith('igra:') &&
+      s.serviceAccountToken.expirationSeconds == 600 && s.serviceAccountToken.path == 'token') == [true])
+---
+# Source: igra-operator/templates/admission-bounds.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: companion-pods.igra-operator.igra-system
+  labels:
+    app.kubernetes.io/instance: igra
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: igra-operator-0.2.0
+spec:
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [apps], apiVersions: [v1], resources: [statefulsets], operations: [CREATE, UPDATE]}
+  matchConditions:
+  - name: by-the-operator
+    expression: request.userInfo.username == 'system:serviceaccount:igra-system:igra-operator'
+  # Only a companion's name ends like this. The name also fixes the pod's service account and PVC.
+  - name: member-or-companion
+    expression: object.metadata.name.matches('--[a-z0-9]+$') == true
+  # Stopping a member must work whatever its pod looks like.
+  - name: not-only-stopping
+    expression: oldObject == null || object.spec.replicas != 0 || object.spec.template != oldObject.spec.template
+  variables:
+  - {name: pod, expression: dyn(object.spec.template.spec)}
+  - {name: container, expression: "variables.pod.containers[0]"}
+  validations:
+  - message: a StatefulSet may have only one pod, with one container
+    expression: >-
+      object.spec.replicas <= 1 && size(variables.pod.containers) == 1 && !has(variables.pod.initContainers)
+  - message: the image must be signerImage or one of signerImages in the values of the operator's chart
+    expression: >-
+      variables.container.image in ["igra.dev/signer:0.2.0"]
+  - message: hooks and probes may run no other command, and may contact no other host
+    expression: >-
+      !has(variables.container.lifecycle) && ['startupProbe', 'livenessProbe', 'readinessProbe'].all(p,
+      !(p in variables.container) || has(variables.container[p].httpGet) && !has(variables.container[p].httpGet.host))
   - message: volumes and the termination message must be at their usual paths
     expression: >-
-      variables.signer.terminationMessagePath == '/dev/termination-log' &&
-      variables.signer.?volumeMounts.orValue([]).all(m, !has(m.subPath) && !has(m.subPathExpr) &&
-      m.mountPath == (m.name == 'data' ? '/var/lib/igra' : '/etc/igra/' + m.name))
+      variables.container.terminationMessagePath == '/dev/termination-log' &&
+      variables.container.?volumeMounts.orValue([]).all(m, !has(m.subPath) && !has(m.subPathExpr) &&
+      m.mountPath == (m.name == 'data' ? '/var/lib/igra' : m.name == 'tmp' ? '/tmp' : '/etc/igra/' + m.name))
   - message: the pod may not change DNS resolution, because the owners identify Kaspa nodes by host name
     expression: >-
       !has(variables.pod.hostAliases) && !has(variables.pod.dnsConfig) && variables.pod.dnsPolicy == 'ClusterFirst'
@@ -3632,11 +4232,50 @@ spec:
       !variables.pod.?automountServiceAccountToken.orValue(true) &&
       variables.pod.?serviceAccountName.orValue('') == object.metadata.name &&
       !has(variables.pod.hostNetwork) && !has(variables.pod.hostPID) && !has(variables.pod.hostIPC) &&
-      variables.signer.?ports.orValue([]).all(p, !has(p.hostPort)) &&
+      variables.container.?ports.orValue([]).all(p, !has(p.hostPort)) &&
       variables.pod.?securityContext.?runAsNonRoot.orValue(false) &&
-      size(variables.signer.securityContext) == 3 && variables.signer.securityContext.readOnlyRootFilesystem &&
-      !variables.signer.securityContext.allowPrivilegeEscalation &&
-      !has(variables.signer.securityContext.capabilities.add)
+      size(variables.container.securityContext) == 3 && variables.container.securityContext.readOnlyRootFilesystem &&
+      !variables.container.securityContext.allowPrivilegeEscalation &&
+      !has(variables.container.securityContext.capabilities.add)
+  - message: a companion may run no other command than igra backup, igra relay or igra deposits forward
+    expression: >-
+      variables.container.?command.orValue([]) in [['igra', 'backup'], ['igra', 'relay'], ['igra', 'deposits', 'forward']]
+  - message: a companion may have no other arguments than its usual flags, with files at their usual paths
+    expression: >-
+      variables.container.?args.orValue([]).all(a,
+      a in ['--access=/etc/igra/access', '--member-cert=/etc/igra/tls/tls.crt', '--config=/etc/igra/config/group.yaml',
+      '--policy=/etc/igra/config/grouppolicy.yaml', '--state=/var/lib/igra/relay.json', '--require-proofs'] ||
+      a.matches('^--(to=s3|checkpoints=(https?|s3|gs))://') ||
+      a.find('^--[a-z-]+=') in ['--url=', '--metrics=', '--keep=', '--every=', '--accounts=', '--node=', '--expect-address=',
+      '--mailbox=', '--tree-hook=', '--sender=', '--destination=', '--from-block=', '--depth=', '--calls-per-second=',
+      '--max-blocks=', '--poll=', '--dismiss='])
+  - message: a companion may have no other environment variables than those for S3 and the origin chain, each from the Secret key of its own name
+    expression: >-
+      !has(variables.container.envFrom) && variables.container.?env.orValue([]).all(e,
+      e.name == 'AWS_CA_BUNDLE' ? e.?value.orValue('') == '/etc/igra/config/s3-ca.crt' :
+      e.name == 'AWS_WEB_IDENTITY_TOKEN_FILE' ? e.?value.orValue('') == '/etc/igra/identity/token' :
+      e.name in ['ORIGIN_RPC', 'AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY', 'AWS_SESSION_TOKEN', 'AWS_REGION',
+      'AWS_ENDPOINT_URL', 'AWS_CHECKSUM_ALGORITHM', 'AWS_ROLE_ARN'] &&
+      (!has(e.valueFrom) || e.valueFrom.?secretKeyRef.?key.orValue('') == e.name))
+  # The kubelet would replace $(NAME) with a credential, for example inside a URL. $$ stands for a plain $.
+  - message: a companion's arguments and values may not refer to a variable
+    expression: >-
+      (variables.container.?args.orValue([]) + variables.container.?env.orValue([]).map(e, e.?value.orValue('')))
+      .all(text, !text.replace('$$', '').contains('$('))
+  - message: a companion may have no other volumes than its configuration, API token, certificates, AWS token, /tmp and own PVC
+    expression: >-
+      !has(object.spec.volumeClaimTemplates) && variables.pod.?volumes.orValue([]).all(v,
+      v.name == 'config' ? v.?configMap.?name.orValue('') == object.metadata.name :
+      v.name == 'data' ? v.?persistentVolumeClaim.?claimName.orValue('') == object.metadata.name :
+      v.name == 'access' ? v.?secret.?items.orValue([]).map(i, i.key) == ['api.token'] :
+      v.name == 'tls' ? v.?secret.?items.orValue([]).map(i, i.key) == ['tls.crt', 'ca.crt'] :
+      v.name == 'identity' ?
+      v.?projected.?sources.orValue([]).map(s, s.?serviceAccountToken.?audience.orValue('')) == ['sts.amazonaws.com'] :
+      v.name == 'tmp' && has(v.emptyDir))
+  - message: a companion may not have the labels of a member, by which Services and NetworkPolicies select signers
+    expression: >-
+      object.spec.template.metadata.labels[?'app.kubernetes.io/name'].orValue('') == 'igra-companion' &&
+      !('igra.dev/member' in object.spec.template.metadata.labels)
 ---
 # Source: igra-operator/templates/admission-bounds.yaml
 apiVersion: admissionregistration.k8s.io/v1
@@ -3916,6 +4555,21 @@ metadata:
     helm.sh/chart: igra-operator-0.2.0
 spec:
   policyName: signer-pods.igra-operator.igra-system
+  validationActions: [Deny]
+---
+# Source: igra-operator/templates/admission-bounds.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: companion-pods.igra-operator.igra-system
+  labels:
+    app.kubernetes.io/instance: igra
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.2.0
+    helm.sh/chart: igra-operator-0.2.0
+spec:
+  policyName: companion-pods.igra-operator.igra-system
   validationActions: [Deny]
 ---
 # Source: igra-operator/templates/admission-bounds.yaml

@@ -9,8 +9,9 @@ groups:
   rules:
   # Each signer counts the members that can approve, wherever they run, so scraping one signer is enough. With several
   # signers, the highest count is used.
+  # A signer that has not started yet, for example because it waits for Vault, reports 0 for both gauges.
   - alert: IgraBelowQuorum
-    expr: max by (namespace, group) (igra_members_able - igra_members_needed) < 0
+    expr: max by (namespace, group) (igra_members_able - clamp_min(igra_members_needed, 1)) < 0
     for: 5m
     labels: {severity: critical}
     annotations:
@@ -278,10 +279,13 @@ groups:
         The signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} signs nothing, because no
         administrator has confirmed the owners' policy, or because the signer cannot read that policy.
       runbook: docs/runbook.md#a-member-waits-for-policy-confirmation
+
+  # A signer that has not loaded its key yet reports neither a pin nor a quorum.
   - alert: IgraOwnersLost
     expr: |
       min by (namespace, group, member) (igra_pinned) == 0
       and max by (namespace, group, member) (max_over_time(igra_pinned[7d])) == 1
+      unless on (namespace, group, member) igra_members_needed == 0
     labels: {severity: critical}
     annotations:
       summary: Signer {{ $labels.member }} of group {{ $labels.group }} has lost its owners
@@ -292,8 +296,11 @@ groups:
 
 - name: igra-surroundings
   rules:
+  # A signer that waits for its keys has not tried its Kaspa node yet.
   - alert: IgraNodeNotSynced
-    expr: igra_node_synced == 0 or time() - igra_node_last_block_timestamp_seconds > 600
+    expr: |
+      (igra_node_synced == 0 or time() - igra_node_last_block_timestamp_seconds > 600)
+      unless on (namespace, group, member) rate(igra_errors_total{kind="keys"}[5m]) > 0
     for: 5m
     labels: {severity: warning}
     annotations:
@@ -466,6 +473,21 @@ groups:
         No backup of {{ $labels.namespace }}/{{ $labels.group }} has been saved in the last 15 hours. If the cluster is
         lost, you may have to reconstruct the group's payment history by hand.
       runbook: docs/runbook.md#backups-are-old
+
+  # The operator reports this, because a pod that cannot start has no metrics.
+  - alert: IgraCompanionNotReady
+    expr: |
+      max by (namespace, group, companion) (
+        label_replace(igra_operator_companion_ready, "namespace", "$1", "exported_namespace", "(.+)")
+      ) == 0
+    for: 15m
+    labels: {severity: warning}
+    annotations:
+      summary: The {{ $labels.companion }} of group {{ $labels.group }} is not ready
+      description: >-
+        The {{ $labels.companion }} of {{ $labels.namespace }}/{{ $labels.group }} cannot start or keeps failing. The
+        SignerGroup's conditions name the cause.
+      runbook: docs/runbook.md#a-companion-is-not-ready
 
 - name: igra-relay
   rules:

@@ -58,7 +58,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: An m-of-n Kaspa multisig wallet and its signers. This version has 435 fields
+        description: An m-of-n Kaspa multisig wallet and its signers. This version has 512 fields
         properties:
           metadata:
             properties:
@@ -82,6 +82,18 @@ spec:
                     enum:
                     - none
                     type: string
+                  inheritServices:
+                    description: |-
+                      The names of earlier groups in this namespace whose Service `NAME-api` this group takes over, so that clients
+                      keep their URL after a move. This happens once this group can pay, and the group that has the Service names a
+                      `successor` in its policy or is deleted. The Service gets this group's `port`.
+                    items:
+                      maxLength: 36
+                      pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
+                      type: string
+                    maxItems: 64
+                    type: array
+                    x-kubernetes-list-type: set
                   port:
                     default: 8080
                     description: |-
@@ -181,6 +193,149 @@ spec:
                       entries show who was paid, how much, and who approved the payment.
                     type: boolean
                 type: object
+              backup:
+                description: |-
+                  Backs the group up to an S3 bucket at a fixed interval, from the pod `GROUP--backup-0`. The condition
+                  `BackupReady` shows whether the last backup succeeded.
+                properties:
+                  egressPorts:
+                    description: |-
+                      Additional TCP ports to which the pod's NetworkPolicy allows connections. List the port of any URL that is in a
+                      Secret, because the operator cannot read it.
+                    items:
+                      format: int32
+                      maximum: 65535
+                      minimum: 1
+                      type: integer
+                    maxItems: 16
+                    type: array
+                  every:
+                    description: |-
+                      The time between two backups, for example `30m`. Keep it well below a Kaspa node's pruning window of about 30
+                      hours. Defaults to `1h`.
+                    maxLength: 20
+                    type: string
+                    x-kubernetes-validations:
+                    - message: every must be a duration, for example 30s, 90m, 24h or 1h30m
+                      rule: self.matches('^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$') && self != '' && duration(self) >= duration('1s')
+                  keep:
+                    description: How many backups to keep. Each contains the full payment history. Audit logs are never deleted. Defaults to 48.
+                    format: int64
+                    maximum: 1000000
+                    minimum: 1
+                    type: integer
+                  resources:
+                    description: The CPU and memory requests and limits of the pod. The defaults are the same as for `spec.resources`.
+                    properties:
+                      limits:
+                        description: The maximum CPU and memory that the container may use.
+                        properties:
+                          cpu:
+                            description: CPU as a Kubernetes quantity, for example `500m` for half a core.
+                            maxLength: 20
+                            type: string
+                            x-kubernetes-validations:
+                            - message: cpu must be a positive quantity, for example 10Gi or 500m
+                              rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
+                          memory:
+                            description: Memory as a Kubernetes quantity, for example `512Mi`.
+                            maxLength: 20
+                            type: string
+                            x-kubernetes-validations:
+                            - message: memory must be a positive quantity, for example 10Gi or 500m
+                              rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
+                        type: object
+                      requests:
+                        description: The CPU and memory that are reserved for the container.
+                        properties:
+                          cpu:
+                            description: CPU as a Kubernetes quantity, for example `500m` for half a core.
+                            maxLength: 20
+                            type: string
+                            x-kubernetes-validations:
+                            - message: cpu must be a positive quantity, for example 10Gi or 500m
+                              rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
+                          memory:
+                            description: Memory as a Kubernetes quantity, for example `512Mi`.
+                            maxLength: 20
+                            type: string
+                            x-kubernetes-validations:
+                            - message: memory must be a positive quantity, for example 10Gi or 500m
+                              rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
+                        type: object
+                    type: object
+                  s3:
+                    description: The S3 server and the credentials for it.
+                    properties:
+                      ca:
+                        description: The PEM certificate of the server's private CA. Public CAs are always trusted.
+                        maxLength: 16384
+                        minLength: 1
+                        type: string
+                      checksum:
+                        description: Set to true to send a SHA-256 checksum with each upload, which a bucket with Object Lock requires.
+                        type: boolean
+                      credentialsSecretRef:
+                        description: |-
+                          The Secret with the keys `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`. It may also have `AWS_SESSION_TOKEN`,
+                          `AWS_REGION`, `AWS_ENDPOINT_URL` and `AWS_CHECKSUM_ALGORITHM`. Delete the pod after you change the Secret.
+                        properties:
+                          name:
+                            description: The name of the object, which must be in the same namespace.
+                            maxLength: 253
+                            minLength: 1
+                            type: string
+                            x-kubernetes-validations:
+                            - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
+                              rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                        required:
+                        - name
+                        type: object
+                      endpoint:
+                        description: The URL of a server other than Amazon's. Replaces `AWS_ENDPOINT_URL` of the Secret.
+                        maxLength: 512
+                        pattern: ^https?://[^\s@]+$
+                        type: string
+                      region:
+                        description: The bucket's region. Replaces `AWS_REGION` of the Secret.
+                        maxLength: 64
+                        pattern: ^[-_a-zA-Z0-9]+$
+                        type: string
+                      roleArn:
+                        description: |-
+                          For workload identity, instead of `credentialsSecretRef`: the IAM role that the pod assumes with a token of its
+                          ServiceAccount. The token's audience is `sts.amazonaws.com`.
+                        maxLength: 2048
+                        pattern: ^arn:\S+$
+                        type: string
+                    type: object
+                    x-kubernetes-validations:
+                    - message: set only one of credentialsSecretRef and roleArn
+                      rule: '!has(self.credentialsSecretRef) || !has(self.roleArn)'
+                  to:
+                    description: The backup location, as `s3://BUCKET/PREFIX`. Each group gets its own subdirectory.
+                    maxLength: 512
+                    pattern: ^s3://[^\s/]+(/\S*)?$
+                    type: string
+                  tokenSecretRef:
+                    description: |-
+                      The Secret whose key `api.token` holds a token for the group's API. The token needs the role `read`, and the
+                      relayer's also needs `submit`. Required unless `spec.api.auth` is `none`.
+                    properties:
+                      name:
+                        description: The name of the object, which must be in the same namespace.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                        x-kubernetes-validations:
+                        - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
+                          rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                    required:
+                    - name
+                    type: object
+                required:
+                - to
+                type: object
               depths:
                 description: |-
                   How deep in the chain a transaction must be before the group relies on it. Depths are measured in DAA score,
@@ -230,6 +385,115 @@ spec:
                   the threshold result in a different address, the group is invalid and the operator creates no pods for it.
                 maxLength: 90
                 type: string
+              forwarder:
+                description: |-
+                  Moves deposits from their deposit addresses to the group, from the pod `GROUP--forwarder-0`. The condition
+                  `ForwarderReady` shows whether the forwarder works.
+                properties:
+                  accounts:
+                    description: How many accounts you have, from account 0. A tenth more, and at least 1000 more, are forwarded as a margin.
+                    format: int64
+                    maximum: 100000000
+                    minimum: 1
+                    type: integer
+                  egressPorts:
+                    description: |-
+                      Additional TCP ports to which the pod's NetworkPolicy allows connections. List the port of any URL that is in a
+                      Secret, because the operator cannot read it.
+                    items:
+                      format: int32
+                      maximum: 65535
+                      minimum: 1
+                      type: integer
+                    maxItems: 16
+                    type: array
+                  kaspaNode:
+                    description: The Kaspa nodes of the forwarder. Defaults to those of the local members.
+                    properties:
+                      endpoints:
+                        description: |-
+                          The gRPC endpoints of the Kaspa nodes, as `grpc://host:port`. If there are several, the signer prefers the
+                          healthiest.
+                        items:
+                          maxLength: 268
+                          type: string
+                        maxItems: 8
+                        minItems: 1
+                        type: array
+                        x-kubernetes-list-type: set
+                        x-kubernetes-validations:
+                        - messageExpression: '''an endpoint must be grpc://host:port; wrong: %s''.format([self.filter(e, !e.matches(''^grpc://(\\[[0-9a-fA-F:.]+\\]|[a-zA-Z0-9]([-a-zA-Z0-9.]*[a-zA-Z0-9])?):[1-9][0-9]{0,4}$''))])'
+                          rule: self.all(e, e.matches('^grpc://(\\[[0-9a-fA-F:.]+\\]|[a-zA-Z0-9]([-a-zA-Z0-9.]*[a-zA-Z0-9])?):[1-9][0-9]{0,4}$'))
+                    required:
+                    - endpoints
+                    type: object
+                  remoteUrls:
+                    description: The API URL of each member that runs in another cluster. The forwarder sends its token to these URLs.
+                    items:
+                      maxLength: 512
+                      pattern: ^https?://[^\s@]+$
+                      type: string
+                    maxItems: 15
+                    type: array
+                  resources:
+                    description: The CPU and memory requests and limits of the pod. The defaults are the same as for `spec.resources`.
+                    properties:
+                      limits:
+                        description: The maximum CPU and memory that the container may use.
+                        properties:
+                          cpu:
+                            description: CPU as a Kubernetes quantity, for example `500m` for half a core.
+                            maxLength: 20
+                            type: string
+                            x-kubernetes-validations:
+                            - message: cpu must be a positive quantity, for example 10Gi or 500m
+                              rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
+                          memory:
+                            description: Memory as a Kubernetes quantity, for example `512Mi`.
+                            maxLength: 20
+                            type: string
+                            x-kubernetes-validations:
+                            - message: memory must be a positive quantity, for example 10Gi or 500m
+                              rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
+                        type: object
+                      requests:
+                        description: The CPU and memory that are reserved for the container.
+                        properties:
+                          cpu:
+                            description: CPU as a Kubernetes quantity, for example `500m` for half a core.
+                            maxLength: 20
+                            type: string
+                            x-kubernetes-validations:
+                            - message: cpu must be a positive quantity, for example 10Gi or 500m
+                              rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
+                          memory:
+                            description: Memory as a Kubernetes quantity, for example `512Mi`.
+                            maxLength: 20
+                            type: string
+                            x-kubernetes-validations:
+                            - message: memory must be a positive quantity, for example 10Gi or 500m
+                              rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
+                        type: object
+                    type: object
+                  tokenSecretRef:
+                    description: |-
+                      The Secret whose key `api.token` holds a token for the group's API. The token needs the role `read`, and the
+                      relayer's also needs `submit`. Required unless `spec.api.auth` is `none`.
+                    properties:
+                      name:
+                        description: The name of the object, which must be in the same namespace.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                        x-kubernetes-validations:
+                        - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
+                          rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                    required:
+                    - name
+                    type: object
+                required:
+                - accounts
+                type: object
               gossip:
                 default:
                   port: 31120
@@ -934,7 +1198,7 @@ spec:
                           description: The CPU and memory requests and limits of this member. Replaces `spec.resources` as a whole.
                           properties:
                             limits:
-                              description: The maximum CPU and memory that the signer's container may use.
+                              description: The maximum CPU and memory that the container may use.
                               properties:
                                 cpu:
                                   description: CPU as a Kubernetes quantity, for example `500m` for half a core.
@@ -952,7 +1216,7 @@ spec:
                                     rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
                               type: object
                             requests:
-                              description: The CPU and memory that are reserved for the signer's container.
+                              description: The CPU and memory that are reserved for the container.
                               properties:
                                 cpu:
                                   description: CPU as a Kubernetes quantity, for example `500m` for half a core.
@@ -998,6 +1262,50 @@ spec:
                           default: false
                           description: Set to true to stop this member's pod.
                           type: boolean
+                        vault:
+                          description: |-
+                            The Vault server that unwraps this member's keys when its signer starts. `igra keys wrap` wraps the keys. The
+                            audience of the member's token depends on `address`, `ca` and the mounts, so update the role in Vault before you
+                            change one of them.
+                          properties:
+                            address:
+                              description: The server's URL, as `https://host` or `https://host:port`.
+                              maxLength: 270
+                              pattern: ^https://[^\s/@?#]+/?$
+                              type: string
+                            authMount:
+                              default: jwt
+                              description: The mount path of the JWT auth method.
+                              maxLength: 255
+                              pattern: ^[A-Za-z0-9][A-Za-z0-9_.-]*$
+                              type: string
+                            ca:
+                              description: The PEM certificates of the only CAs that the member trusts for this server.
+                              maxLength: 16384
+                              minLength: 1
+                              type: string
+                            key:
+                              description: The name of the member's transit key.
+                              maxLength: 255
+                              pattern: ^[A-Za-z0-9][A-Za-z0-9_.-]*$
+                              type: string
+                            role:
+                              description: The role with which the member logs in. Bind it to the member's ServiceAccount, `GROUP-MEMBER`.
+                              maxLength: 255
+                              pattern: ^[A-Za-z0-9][A-Za-z0-9_.-]*$
+                              type: string
+                            transitMount:
+                              default: transit
+                              description: The mount path of the transit engine.
+                              maxLength: 255
+                              pattern: ^[A-Za-z0-9][A-Za-z0-9_.-]*$
+                              type: string
+                          required:
+                          - address
+                          - ca
+                          - key
+                          - role
+                          type: object
                       required:
                       - keySecretRef
                       type: object
@@ -1093,7 +1401,7 @@ spec:
               networkPolicy:
                 description: |-
                   The NetworkPolicy that the operator creates for the signers. It lets them connect only to each other, to DNS and
-                  to the ports of their Kaspa nodes. If the group has remote members, the signers may also connect to any UDP port
+                  to the ports of their Kaspa nodes and of Vault. If the group has remote members, the signers may also connect to any UDP port
                   and to the API's TCP port on any host, and any host may connect to their gossip port.
                 properties:
                   apiFrom:
@@ -1909,13 +2217,229 @@ spec:
                 maximum: 15
                 minimum: 1
                 type: integer
+              relayer:
+                description: |-
+                  Delivers the messages of a Hyperlane bridge to the group, from the pod `GROUP--relayer-0`. The condition
+                  `RelayerReady` shows whether the relayer works. Its PVC is kept when you remove this field.
+                properties:
+                  callsPerSecond:
+                    description: The maximum number of calls per second to the origin chain's node. Defaults to 5.
+                    format: int64
+                    maximum: 1000000
+                    minimum: 1
+                    type: integer
+                  checkpoints:
+                    description: 'The location of each validator''s checkpoints: an HTTP URL, `s3://BUCKET/REGION/FOLDER` or `gs://BUCKET/FOLDER`.'
+                    items:
+                      maxLength: 512
+                      pattern: ^(https?|s3|gs)://\S+$
+                      type: string
+                    maxItems: 50
+                    minItems: 1
+                    type: array
+                  depth:
+                    description: |-
+                      How many blocks must follow a message before it is delivered. No reorganisation may ever be this deep. By
+                      default the relayer waits until the message's block is finalized.
+                    format: int64
+                    minimum: 0
+                    type: integer
+                  dismiss:
+                    description: The ids of messages to skip. Each must be cancelled, permanently unpayable, or reverted on the origin chain.
+                    items:
+                      maxLength: 66
+                      pattern: ^(0x)?[0-9a-fA-F]{64}$
+                      type: string
+                    maxItems: 5000
+                    type: array
+                  egressPorts:
+                    description: |-
+                      Additional TCP ports to which the pod's NetworkPolicy allows connections. List the port of any URL that is in a
+                      Secret, because the operator cannot read it.
+                    items:
+                      format: int32
+                      maximum: 65535
+                      minimum: 1
+                      type: integer
+                    maxItems: 16
+                    type: array
+                  fromBlock:
+                    description: A block before the bridge's first message. A relayer without saved state starts to read there.
+                    format: int64
+                    minimum: 0
+                    type: integer
+                  mailbox:
+                    description: The address of the Mailbox contract on the origin chain.
+                    maxLength: 42
+                    pattern: ^(0x)?[0-9a-fA-F]{40}$
+                    type: string
+                  maxBlocks:
+                    description: The maximum number of blocks per call. Defaults to 2000.
+                    format: int64
+                    maximum: 1000000000
+                    minimum: 1
+                    type: integer
+                  originSecretRef:
+                    description: |-
+                      The Secret whose key `ORIGIN_RPC` holds the URL of a node of the origin chain. If the URL's port is not 443, add
+                      it to `egressPorts`.
+                    properties:
+                      name:
+                        description: The name of the object, which must be in the same namespace.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                        x-kubernetes-validations:
+                        - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
+                          rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                    required:
+                    - name
+                    type: object
+                  poll:
+                    description: How long the relayer waits when there is nothing to do. Defaults to `2s`.
+                    maxLength: 20
+                    type: string
+                    x-kubernetes-validations:
+                    - message: poll must be a duration, for example 30s, 90m, 24h or 1h30m
+                      rule: self.matches('^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$') && self != '' && duration(self) >= duration('1s')
+                  remoteUrls:
+                    description: The API URL of each member that runs in another cluster. The relayer sends its token to these URLs.
+                    items:
+                      maxLength: 512
+                      pattern: ^https?://[^\s@]+$
+                      type: string
+                    maxItems: 15
+                    type: array
+                  requireProofs:
+                    description: |-
+                      Set to false only while a member's signer lacks the method `hyperlane.proof`. The relayer then believes a single
+                      member that reports an unknown message. Defaults to true.
+                    type: boolean
+                  resources:
+                    description: The CPU and memory requests and limits of the pod. The defaults are the same as for `spec.resources`.
+                    properties:
+                      limits:
+                        description: The maximum CPU and memory that the container may use.
+                        properties:
+                          cpu:
+                            description: CPU as a Kubernetes quantity, for example `500m` for half a core.
+                            maxLength: 20
+                            type: string
+                            x-kubernetes-validations:
+                            - message: cpu must be a positive quantity, for example 10Gi or 500m
+                              rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
+                          memory:
+                            description: Memory as a Kubernetes quantity, for example `512Mi`.
+                            maxLength: 20
+                            type: string
+                            x-kubernetes-validations:
+                            - message: memory must be a positive quantity, for example 10Gi or 500m
+                              rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
+                        type: object
+                      requests:
+                        description: The CPU and memory that are reserved for the container.
+                        properties:
+                          cpu:
+                            description: CPU as a Kubernetes quantity, for example `500m` for half a core.
+                            maxLength: 20
+                            type: string
+                            x-kubernetes-validations:
+                            - message: cpu must be a positive quantity, for example 10Gi or 500m
+                              rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
+                          memory:
+                            description: Memory as a Kubernetes quantity, for example `512Mi`.
+                            maxLength: 20
+                            type: string
+                            x-kubernetes-validations:
+                            - message: memory must be a positive quantity, for example 10Gi or 500m
+                              rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
+                        type: object
+                    type: object
+                  s3:
+                    description: The S3 server and the credentials, for checkpoints in a private bucket.
+                    properties:
+                      ca:
+                        description: The PEM certificate of the server's private CA. Public CAs are always trusted.
+                        maxLength: 16384
+                        minLength: 1
+                        type: string
+                      checksum:
+                        description: Set to true to send a SHA-256 checksum with each upload, which a bucket with Object Lock requires.
+                        type: boolean
+                      credentialsSecretRef:
+                        description: |-
+                          The Secret with the keys `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`. It may also have `AWS_SESSION_TOKEN`,
+                          `AWS_REGION`, `AWS_ENDPOINT_URL` and `AWS_CHECKSUM_ALGORITHM`. Delete the pod after you change the Secret.
+                        properties:
+                          name:
+                            description: The name of the object, which must be in the same namespace.
+                            maxLength: 253
+                            minLength: 1
+                            type: string
+                            x-kubernetes-validations:
+                            - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
+                              rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                        required:
+                        - name
+                        type: object
+                      endpoint:
+                        description: The URL of a server other than Amazon's. Replaces `AWS_ENDPOINT_URL` of the Secret.
+                        maxLength: 512
+                        pattern: ^https?://[^\s@]+$
+                        type: string
+                      region:
+                        description: The bucket's region. Replaces `AWS_REGION` of the Secret.
+                        maxLength: 64
+                        pattern: ^[-_a-zA-Z0-9]+$
+                        type: string
+                      roleArn:
+                        description: |-
+                          For workload identity, instead of `credentialsSecretRef`: the IAM role that the pod assumes with a token of its
+                          ServiceAccount. The token's audience is `sts.amazonaws.com`.
+                        maxLength: 2048
+                        pattern: ^arn:\S+$
+                        type: string
+                    type: object
+                    x-kubernetes-validations:
+                    - message: set only one of credentialsSecretRef and roleArn
+                      rule: '!has(self.credentialsSecretRef) || !has(self.roleArn)'
+                  source:
+                    description: |-
+                      The name of a `hyperlane` source in the group's policy. The relayer uses its `treeHook`, `sender` and
+                      `destination`.
+                    maxLength: 64
+                    minLength: 1
+                    type: string
+                  tokenSecretRef:
+                    description: |-
+                      The Secret whose key `api.token` holds a token for the group's API. The token needs the role `read`, and the
+                      relayer's also needs `submit`. Required unless `spec.api.auth` is `none`.
+                    properties:
+                      name:
+                        description: The name of the object, which must be in the same namespace.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                        x-kubernetes-validations:
+                        - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
+                          rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                    required:
+                    - name
+                    type: object
+                required:
+                - checkpoints
+                - fromBlock
+                - mailbox
+                - originSecretRef
+                - source
+                type: object
               resources:
                 description: |-
                   The CPU and memory requests and limits of each local member that has no `resources` of its own. By default a
                   member requests `50m` of CPU and `64Mi` of memory, and has a memory limit of `512Mi` and no CPU limit.
                 properties:
                   limits:
-                    description: The maximum CPU and memory that the signer's container may use.
+                    description: The maximum CPU and memory that the container may use.
                     properties:
                       cpu:
                         description: CPU as a Kubernetes quantity, for example `500m` for half a core.
@@ -1933,7 +2457,7 @@ spec:
                           rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
                     type: object
                   requests:
-                    description: The CPU and memory that are reserved for the signer's container.
+                    description: The CPU and memory that are reserved for the container.
                     properties:
                       cpu:
                         description: CPU as a Kubernetes quantity, for example `500m` for half a core.
@@ -1952,7 +2476,9 @@ spec:
                     type: object
                 type: object
               restartRevision:
-                description: An arbitrary string. Change it to restart the local members one at a time.
+                description: |-
+                  An arbitrary string. Change it to restart the local members one at a time. The pods of `backup`, `relayer` and
+                  `forwarder` restart too.
                 type: string
               rollout:
                 description: Settings for rollouts, in which the operator restarts the local members one at a time to apply a change.
@@ -2026,7 +2552,7 @@ spec:
                 default: false
                 description: |-
                   Set to true to stop the pods of all local members. This works even if the group is invalid. When the last pod is
-                  gone, the condition `Ready` has the reason `Suspended`.
+                  gone, the condition `Ready` has the reason `Suspended`. It also stops `backup`, `relayer` and `forwarder`.
                 type: boolean
               threshold:
                 description: 'The number of members that must sign a transaction: the m of m-of-n. At least 2 on mainnet. Cannot be changed.'
