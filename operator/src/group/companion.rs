@@ -1,7 +1,7 @@
 //! Runs a group's companions: workloads that use the members' API and hold no key.
 //!
 //! `describe` turns a field of the SignerGroup into a [`description::Companion`], `build::companion` builds its objects,
-//! `converge` writes them, and `status` decides its condition. Only `role` and `describe` know how companions differ.
+//! `converge` writes them, and `status` decides its condition. The chart's admission policy must allow each flag.
 //! A companion that is invalid or fails shows in its own condition, and never holds up the members.
 
 pub(crate) mod converge;
