@@ -22,5 +22,5 @@ spec:
   # A larger payment is held until both have approved it.
   above:
   - {amount: "50", approvals: 2, approvers: [desk, fay]}
-  # They may cancel payments, and resume the group after a halt.
+  # Administrators may cancel payments, and resume the group after a halt.
   administrators: [fay]
