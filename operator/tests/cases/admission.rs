@@ -155,7 +155,7 @@ async fn namespaced(stage: &Stage) -> Result<()> {
 }
 
 /// The request is repeated, because the API server takes up new policies and their parameters after a moment.
-async fn refused<T>(words: &str, request: impl AsyncFn() -> kube::Result<T>) -> Result<()> {
+pub async fn refused<T>(words: &str, request: impl AsyncFn() -> kube::Result<T>) -> Result<()> {
     until(&format!("a refusal with \"{words}\""), async || match request().await {
         Ok(_) => Ok(Err("it was accepted")),
         Err(error) if error.to_string().contains(words) => Ok(Ok(())),

@@ -26,6 +26,7 @@ pub fn cases() -> Vec<(&'static str, Case)> {
     let mut cases: Vec<(&'static str, Case)> = vec![
         ("a_crash_after_every_write_leaves_the_same_objects", |stage| Box::pin(after_every_write(stage))),
         ("a_leader_that_is_cut_off_stops_before_a_standby_begins", |stage| Box::pin(cut_off(stage))),
+        ("a_leader_keeps_its_lease_after_a_write_conflict", |stage| Box::pin(conflict(stage))),
     ];
     // This one takes minutes.
     if std::env::args().any(|argument| argument == "--include-ignored") {
@@ -85,6 +86,27 @@ async fn cut_off(stage: &Stage) -> Result<()> {
     ensure!(holder().await? == first, "two replicas led at the same time");
     until("the standby to lead", async || Ok(if holder().await? != first { Ok(()) } else { Err(&first) }))
         .await
+}
+
+/// A renewal that arrives after its timeout causes the same conflict as this label.
+async fn conflict(stage: &Stage) -> Result<()> {
+    let ground = stage.namespace("lease").await?;
+    let arguments = ["--watch-namespace", "lease", "--lease", "lease/leader"];
+    let mut leader =
+        operator(&stage.server.kubeconfig_file("admin")).args(arguments).stdout(Stdio::piped()).spawn()?;
+    let leases = ground.api::<Lease>();
+    until("the Lease", async || Ok(leases.get_opt("leader").await?.ok_or("there is none"))).await?;
+
+    let changed: Lease = ground.merge("leader", json!({"metadata": {"labels": {"team": "money"}}})).await?;
+
+    until("a renewal", async || {
+        Ok((leases.get("leader").await?.spec != changed.spec).then_some(()).ok_or("none"))
+    })
+    .await?;
+    leader.start_kill()?;
+    let log = String::from_utf8(leader.wait_with_output().await?.stdout)?;
+    ensure!(log.contains("is the leader") && !log.contains("has lost the Lease"), "{log}");
+    Ok(())
 }
 
 async fn without_crash(stage: &Stage, namespace: &str) -> Result<(Ground, BTreeMap<String, Value>)> {

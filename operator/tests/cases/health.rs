@@ -147,7 +147,7 @@ async fn awaits_coins(stage: &Stage) -> Result<()> {
 }
 
 /// Marks a member's pod as ready, and gives it the address of the signer.
-async fn run(ground: &Ground, member: &str, signer: &Signer) -> Result<()> {
+pub async fn run(ground: &Ground, member: &str, signer: &Signer) -> Result<()> {
     let running = json!({"running": {"startedAt": "2026-01-01T00:00:00Z"}});
     fleet::say(ground, member, true, running, json!({})).await?;
     let address = json!({"podIP": signer.ip.to_string()});
@@ -163,7 +163,7 @@ async fn look_again(ground: &Ground, signer: &Signer) -> Result<()> {
 }
 
 /// A server that answers `/health` like a signer. Its address on this machine takes the place of a pod's address.
-struct Signer {
+pub struct Signer {
     ip: Ipv4Addr,
     speech: Arc<Speech>,
     _server: JoinSet<()>,
@@ -176,7 +176,7 @@ struct Speech {
 }
 
 impl Signer {
-    async fn start() -> Result<Self> {
+    pub async fn start() -> Result<Self> {
         let (ip, listener) = free_address().await?;
         let speech = Arc::new(Speech::default());
         let routes = Router::new().route("/health", get(answer)).with_state(speech.clone());
@@ -188,6 +188,12 @@ impl Signer {
     /// Sets the answer. Each `{}` in the message becomes the number of the request.
     fn says(&self, name: &str, status: &str, message: &str) {
         let check = json!({"name": name, "status": status, "message": message});
+        *self.speech.check.lock().expect("no test panics while it speaks") = check;
+    }
+
+    /// Sets the answer of a signer that has started, and enforces a policy.
+    pub fn works(&self) {
+        let check = json!({"name": "policy", "status": "pass", "message": "", "details": {"hash": "11"}});
         *self.speech.check.lock().expect("no test panics while it speaks") = check;
     }
 

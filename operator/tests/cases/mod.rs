@@ -2,13 +2,16 @@
 
 mod admission;
 mod chart;
+mod companions;
 mod crashes;
 mod fleet;
 mod guards;
 mod health;
+mod inheritance;
 mod keys;
 mod payments;
 mod platforms;
+mod pod_bounds;
 mod refusals;
 mod repair;
 mod rollback;
@@ -49,6 +52,9 @@ pub fn all() -> Vec<(&'static str, Case)> {
     cases.extend(unreadable::cases());
     cases.extend(settings::cases());
     cases.extend(admission::cases());
+    cases.extend(companions::cases());
+    cases.extend(pod_bounds::cases());
+    cases.extend(inheritance::cases());
     cases.extend(chart::cases());
     cases.extend(platforms::cases());
     cases.extend(rollback::cases());

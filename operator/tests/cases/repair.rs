@@ -56,7 +56,7 @@ async fn no_second_write(stage: &Stage) -> Result<()> {
 }
 
 /// How many apply requests the API server got, without those for our custom resources.
-async fn applies(ground: &Ground) -> Result<f64> {
+pub async fn applies(ground: &Ground) -> Result<f64> {
     let metrics = ground.admin.request_text(http_get("/metrics")).await?;
     let counts = metrics.lines().filter(|line| {
         line.starts_with("apiserver_request_total{")
