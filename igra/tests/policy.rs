@@ -150,6 +150,7 @@ fn a_mistake_is_named_and_changes_no_file() {
     write(&folder, "typo.yaml", "destinations: {deny: ['kaspasim:typo']}");
     write(&folder, "open.yaml", "sources: [{name: desk, api: {trustIngress: true}}]");
     write(&folder, "resource.yaml", &resource("amount: {maximum: '5'}"));
+    write(&folder, "tabs.yaml", "apiVersion: igra.dev/v1alpha1\nkind: GroupPolicy\nspec:\n\tamount: {}\n");
     write(&folder, "future.yaml", &dated(&folder, "signed-policy.yaml", u64::MAX).to_yaml());
     for (arguments, who, cause) in [
         ("signed-policy.yaml", "eve", "eve.key is not the key of an owner: the owners are anna, bo"),
@@ -165,6 +166,7 @@ fn a_mistake_is_named_and_changes_no_file() {
         ("typo.yaml --old last.yaml --out new.yaml", "bo", "the policy names \"kaspasim:typo\""),
         ("open.yaml --old last.yaml --out new.yaml", "bo", "desk has trustIngress"),
         ("resource.yaml --old last.yaml --out new.yaml", "bo", "spec.amount.maximum is not a field"),
+        ("tabs.yaml", "bo", "indented with spaces"),
         ("future.yaml", "bo", "serial (its creation time) is in the future"),
         ("last.yaml --old last.yaml", "bo", "is not newer than the policy in --old"),
         ("anna.key --old last.yaml --out new.yaml", "bo", "is it the right one?"),

@@ -38,7 +38,14 @@ impl Document {
             return Ok(Self::Signed(SignedPolicy::parse(file, &content)?));
         }
         if yaml["kind"].is_null() {
-            return Ok(Self::Rules(PolicyFile::parse(file, &content)?));
+            let rules = PolicyFile::parse(file, &content);
+            // That reader stops at the first field of a resource, before it reaches the real mistake.
+            if rules.as_ref().is_err_and(|error| error.to_string().contains("`apiVersion`")) {
+                serde_yaml::from_str::<Value>(&text::decode(&content)).with_context(|| {
+                    format!("{} must be one YAML document, indented with spaces", file.display())
+                })?;
+            }
+            return Ok(Self::Rules(rules?));
         }
         let place = || file.display().to_string();
         ensure!(yaml["kind"] == "GroupPolicy", "{} is not a GroupPolicy", place());
