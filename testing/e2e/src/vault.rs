@@ -1,4 +1,5 @@
 //! A new group with owners that holds large payments, made by the commands of `docs/guides/require-signed-policies.md`. The demo shows it.
+//! It is unrelated to HashiCorp Vault, which `transit` runs.
 
 use std::fs;
 
