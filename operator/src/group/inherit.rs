@@ -13,7 +13,7 @@ use crate::{
     cluster::cache::{Cache, found::Key},
     group::{
         apply::Applier,
-        build::{self, GROUP_LABEL, Intent},
+        build::{self, GROUP_LABEL, Intent, labels::API_SERVICE_SUFFIX},
         extras::Extras,
         members::Line,
     },
@@ -25,13 +25,19 @@ pub(crate) async fn reconcile(applier: &Applier<'_>, can_pay: bool, extras: &mut
     if group.inherited_services.is_empty() {
         return;
     }
-    let mut verdict = (
-        ConditionStatus::True,
-        Reason::UpToDate,
-        "all inherited Services lead to this group. An earlier group's feed is at its Service NAME--moved"
-            .to_owned(),
-    );
+    let names = group.inherited_services.iter().map(|name| format!("{name}{API_SERVICE_SUFFIX}"));
+    let words = format!("these Services lead to this group: {}", Vec::from_iter(names).join(", "));
+    let mut verdict = (ConditionStatus::True, Reason::UpToDate, words);
+    let is_group = |name: &str| applier.cache.groups.get(&applier.key().sibling(name)).is_some();
     for earlier in &group.inherited_services {
+        let is_service = !is_group(earlier) && earlier.strip_suffix(API_SERVICE_SUFFIX).is_some_and(is_group);
+        if *earlier == group.name || is_service {
+            let words = format!(
+                "spec.api.inheritServices: replace {earlier} with the name of an earlier SignerGroup"
+            );
+            verdict = (ConditionStatus::False, Reason::InvalidSpec, words);
+            continue;
+        }
         let intent = build::api_service(group, earlier);
         match inherit(applier, earlier, &intent, can_pay).await {
             Ok(None) => {}
@@ -119,7 +125,10 @@ impl Taker {
     /// only from a group with a successor to one without, so two groups never take it in turns.
     fn obstacle(&self, holder: Option<&Earlier>, listed: &[Earlier]) -> Option<String> {
         if self.predecessor.is_none() {
-            Some("this group has no predecessor, and could pay a repeated request again".to_owned())
+            Some(
+                "this group has no predecessor, and could pay a repeated request again: remove the entry"
+                    .to_owned(),
+            )
         } else if self.has_successor {
             Some("this group has a successor itself".to_owned())
         } else if let Some(holder) = holder.filter(|holder| !self.succeeds(holder, listed)) {

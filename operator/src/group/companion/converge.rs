@@ -43,7 +43,8 @@ pub(crate) async fn reconcile(
         };
         let Some(settings) = role.settings(&object.spec) else { continue };
         let verdict = if object.spec.suspend {
-            (ConditionStatus::False, Reason::Suspended, "the group is suspended".to_owned())
+            let also = obstacle.map(|(_, _, words)| format!("; {words}")).unwrap_or_default();
+            (ConditionStatus::False, Reason::Suspended, format!("the group is suspended{also}"))
         } else if let Some(obstacle) = obstacle {
             obstacle
         } else {

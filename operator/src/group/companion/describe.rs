@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use igra_config::{HexBytes, SourceKind};
 use igra_crds::{
     BackupSpec, CompanionSpec, ForwarderSpec, GroupPolicy, RelayerSpec, S3Spec, SignerGroup, StorageSpec,
-    convert::problems::Problems,
+    convert::{policy::seconds, problems::Problems},
 };
 use kube::{Resource, ResourceExt};
 use serde::Serialize;
@@ -25,6 +25,7 @@ const GROUP_MANIFEST: &str = "group.yaml";
 /// It differs from the members' `policy.yaml`, which the operator finds by that name.
 pub(crate) const POLICY_MANIFEST: &str = "grouppolicy.yaml";
 const BACKUP_EVERY: &str = "1h";
+const PRUNING_WINDOW_SECONDS: u64 = 30 * 3_600;
 const BACKUPS_KEPT: u32 = 48;
 const RELAYER_STORAGE: &str = "1Gi";
 
@@ -94,6 +95,10 @@ impl<'a> Draft<'a> {
         if self.group.local_members().next().is_none() {
             self.problems.spec("spec.backup", "no member runs in this cluster: back up where one runs");
         }
+        if spec.every.as_deref().and_then(seconds).is_some_and(|every| every >= PRUNING_WINDOW_SECONDS) {
+            let what = "must be less than 30h, because a recovery needs a backup from within a Kaspa node's pruning window";
+            self.problems.spec("spec.backup.every", what);
+        }
         self.s3(&spec.s3.clone().unwrap_or_default());
         let companion = &mut self.companion;
         companion.flag("to", [&spec.to]);
@@ -159,6 +164,10 @@ impl<'a> Draft<'a> {
     }
 
     fn s3(&mut self, spec: &S3Spec) {
+        if spec.ca.as_ref().is_some_and(|ca| !ca.contains("-----BEGIN CERTIFICATE-----")) {
+            let what = "must be the text of a PEM certificate, not a file name or base64";
+            self.problems.spec(format!("spec.{}.s3.ca", self.companion.role), what);
+        }
         let companion = &mut self.companion;
         if let Some(secret) = &spec.credentials_secret_ref {
             let from_secret = |key, optional| (key, Variable::Secret { name: secret.name.clone(), optional });

@@ -4,6 +4,7 @@ use igra_crds::{ConditionStatus, Reason};
 use k8s_openapi::{api::core::v1::Pod, jiff::Timestamp};
 use kube::{ResourceExt, api::DynamicObject};
 
+use super::description::TOKEN_FILE;
 use crate::group::{
     health::Health,
     members::{MESSAGE_MAX, age_seconds, is_outdated, no_pod, not_ready::why_not_ready},
@@ -37,7 +38,8 @@ pub(super) fn verdict(seen: &Seen, token_secret: Option<&str>, now: Timestamp) -
     } else {
         let fails = seen.health.as_ref().map_or_else(|| cannot_start(pod, now), Health::fails);
         let reason = if fails { Reason::Failing } else { Reason::Starting };
-        (reason, said.unwrap_or_else(|| why_not_ready(pod, &[token_secret], now)))
+        let secret = token_secret.map(|name| format!("{name} (it needs the key {TOKEN_FILE})"));
+        (reason, said.unwrap_or_else(|| why_not_ready(pod, &[secret.as_deref()], now)))
     };
     let message = format!("pod {}: {words}", pod.name_any()).chars().take(MESSAGE_MAX).collect();
     ((reason == Reason::Working).into(), reason, message)

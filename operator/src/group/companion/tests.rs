@@ -92,6 +92,17 @@ fn a_mistake_makes_only_its_own_companion_invalid() {
 }
 
 #[test]
+fn a_backup_that_is_too_rare_or_has_a_file_name_as_its_ca_is_invalid() {
+    let problems = objects(Role::Backup, |spec| {
+        spec["backup"]["every"] = json!("30h");
+        spec["backup"]["s3"] = json!({"ca": "ca.pem"});
+    });
+
+    let fields = Vec::from_iter(problems.unwrap_err().into_iter().map(|problem| problem.field));
+    assert_eq!(fields, ["spec.backup.every", "spec.backup.s3.ca"]);
+}
+
+#[test]
 fn the_relayer_has_the_route_of_its_source_and_a_pvc_that_outlives_the_group() {
     assert!(has_arg(&pod(Role::Relayer, |_| {}), &format!("--tree-hook=0x{}", "22".repeat(20))));
     assert!(

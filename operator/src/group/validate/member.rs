@@ -249,8 +249,7 @@ pub(crate) fn resources(given: &ResourcesSpec, field: &str, problems: &mut Probl
         .iter()
         .any(|(name, amount)| *name == "memory" && quantity::is_larger(LEAST_MEMORY, amount))
     {
-        let what =
-            format!("a signer cannot start with less than {LEAST_MEMORY}: specify a unit, as in 512Mi");
+        let what = format!("the pod cannot start with less than {LEAST_MEMORY}: specify a unit, as in 512Mi");
         problems.spec(format!("{field}.limits.memory"), what);
     }
     filled(given)
