@@ -158,6 +158,9 @@ fn print_group(cluster: &Cluster, group: &SignerGroup, status: &SignerGroupStatu
     if let Some(bad) = condition(ConditionType::Available).filter(|condition| condition.status == "False") {
         println!("         cannot pay: {}", bad.message);
     }
+    for trouble in troubles_beside_members(status) {
+        println!("         {}", visible(&trouble));
+    }
     if let Some(policy) = condition(ConditionType::PolicyProgrammed) {
         println!("policy   {}", policy.message);
     }
@@ -167,6 +170,21 @@ fn print_group(cluster: &Cluster, group: &SignerGroup, status: &SignerGroupStatu
         println!("owners   {none}{}", owners.message);
     }
     println!("address  {}", status.address.as_deref().unwrap_or("not known yet"));
+}
+
+/// The condition `Ready` says nothing about these.
+fn troubles_beside_members(status: &SignerGroupStatus) -> Vec<String> {
+    let troubles = [
+        (ConditionType::BackupReady, "the backup is not ready"),
+        (ConditionType::RelayerReady, "the relayer is not ready"),
+        (ConditionType::ForwarderReady, "the forwarder is not ready"),
+        (ConditionType::ServicesInherited, "a Service is not inherited"),
+    ];
+    let line = |(kind, trouble): (ConditionType, &str)| {
+        let condition = kind.among(&status.conditions).filter(|it| it.status != "True")?;
+        Some(format!("{trouble}: {}", condition.message))
+    };
+    troubles.into_iter().filter_map(line).collect()
 }
 
 fn print_money(Inside { seen, .. }: &Inside) {
@@ -260,4 +278,21 @@ fn as_json(cluster: &Cluster, group: &SignerGroup, inside: &Result<Inside>) -> V
         Err(error) => all["unknown"] = in_words(error).into(),
     }
     all
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_failing_companion_is_shown_with_its_cause() {
+        let conditions = [("BackupReady", "True"), ("RelayerReady", "False")].map(|(kind, status)| {
+            json!({"type": kind, "status": status, "reason": "", "message": "no RPC", "lastTransitionTime": "2026-01-01T00:00:00Z"})
+        });
+        let conditions = serde_json::from_value(json!(conditions)).unwrap();
+
+        let lines = troubles_beside_members(&SignerGroupStatus { conditions, ..Default::default() });
+
+        assert_eq!(lines, ["the relayer is not ready: no RPC"]);
+    }
 }
