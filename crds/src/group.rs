@@ -9,8 +9,9 @@ use serde::{Deserialize, Serialize};
 use strum::Display;
 
 use crate::{
-    BackupSpec, ForwarderSpec, GossipSpec, MemberExpose, MemberStorage, NetworkPolicySpec, PodSettings,
-    RelayerSpec, ResourcesSpec, SignerGroupStatus, StorageSpec, VaultSpec, rules,
+    BackupSpec, ForwarderSpec, GossipSpec, KaspaNodeSpec, LocalRef, MemberExpose, MemberStorage,
+    NetworkPolicySpec, PodSettings, RelayerSpec, ResourcesSpec, SignerGroupStatus, StorageSpec, VaultSpec,
+    rules,
 };
 
 /// The desired state of an m-of-n Kaspa multisig wallet and of the signers that run its members.
@@ -306,25 +307,6 @@ pub struct RemoteMember {
     #[schemars(length(min = 1, max = 8), inner(length(max = 261)))]
     #[x_kube(merge_strategy = ListMerge::Set, validation = rules::host_ports())]
     pub addresses: Vec<String>,
-}
-
-/// An object in the same namespace.
-#[derive(KubeSchema, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct LocalRef {
-    /// The name of the object, which must be in the same namespace.
-    #[schemars(length(min = 1, max = 253))]
-    #[x_kube(validation = rules::object_name())]
-    pub name: String,
-}
-
-/// The Kaspa nodes from which a signer reads the chain, and to which it submits transactions.
-#[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct KaspaNodeSpec {
-    /// The gRPC endpoints of the Kaspa nodes, as `grpc://host:port`. If there are several, the signer prefers the
-    /// healthiest.
-    #[schemars(length(min = 1, max = 8), inner(length(max = 268)))]
-    #[x_kube(merge_strategy = ListMerge::Set, validation = rules::endpoints())]
-    pub endpoints: Vec<String>,
 }
 
 // In a definition, kube replaces the description of an optional field with that of its enum. So this enum, `ApiAuth`,

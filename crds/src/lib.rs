@@ -12,6 +12,7 @@ mod old_names;
 mod payment;
 mod pod;
 mod policy;
+mod references;
 mod rules;
 mod schema;
 mod status;
@@ -21,9 +22,9 @@ mod vault;
 pub use bridges::{DecoderName, ExitSpec, HyperlaneSpec, LayerZeroSpec, VerifierSpec};
 pub use companion::{BackupSpec, CompanionSpec, ForwarderSpec, RelayerSpec, S3Spec};
 pub use group::{
-    ApiAuth, ApiSpec, AuditSpec, DepthsSpec, ImagePullPolicy, KaspaNodeSpec, LocalMember, LocalRef,
-    LogFormat, LogLevel, LogSpec, MemberSpec, NetworkName, PredecessorSpec, RateLimitSpec, RemoteMember,
-    RolloutSpec, Scheme, SignerGroup, SignerGroupSpec,
+    ApiAuth, ApiSpec, AuditSpec, DepthsSpec, ImagePullPolicy, LocalMember, LogFormat, LogLevel, LogSpec,
+    MemberSpec, NetworkName, PredecessorSpec, RateLimitSpec, RemoteMember, RolloutSpec, Scheme, SignerGroup,
+    SignerGroupSpec,
 };
 pub use network::{ExposeSpec, ExposeType, GossipSpec, MemberExpose, NetworkPolicySpec};
 pub use payment::{ApprovalSpec, PaymentRequest, PaymentRequestSpec, PaymentRequestStatus, Refusal};
@@ -33,6 +34,7 @@ pub use policy::{
     DestinationsSpec, FeeSpec, GroupPolicy, GroupPolicySpec, InternalFeesSpec, ScopeName, SourceSpec,
     VolumeSpec, WindowSpec,
 };
+pub use references::{KaspaNodeSpec, LocalRef};
 pub use schema::{definitions, generated_files};
 pub use status::{
     ConditionStatus, ConditionType, GroupPolicyStatus, MemberStatus, Reason, SettingsState,

@@ -5,7 +5,7 @@ use std::path::Path;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
-use crate::{ConfigError, HostPort, Problem, defaults, load};
+use crate::{HostPort, Problem, defaults};
 
 const MAX_NAME_BYTES: usize = 255;
 
@@ -46,14 +46,6 @@ impl VaultSettings {
             role: role.into(),
             key: key.into(),
         }
-    }
-
-    /// Reads and checks a YAML file that has only these settings.
-    pub fn load(path: impl AsRef<Path>) -> Result<Self, ConfigError> {
-        let file = path.as_ref();
-        let settings: Self = load::yaml(file, &load::bytes(file)?)?;
-        settings.check().map_err(|problem| Problem { file: file.to_owned(), ..problem })?;
-        Ok(settings)
     }
 
     /// Checks the form of each field. The problem names the field, and its file is empty.
