@@ -30,8 +30,8 @@ pub async fn a_lost_group_comes_back(stage: &Stage) -> Result<String> {
     shell.run(&pay("forgotten", 1)).await?;
     shell.run("igra access --admin --group till | igra token add --admin --group till -").await?;
     node.forget().await?;
-    shell.run("igra cancel cancelled --source desk --group till --member alpha --member beta --reason mistake --yes").await?;
     a_cronjob_backs_up_and_is_removed(&shell).await?;
+    shell.run("igra cancel cancelled --source desk --group till --member alpha --member beta --reason mistake --yes").await?;
     follow(&shell, "Enable backups").await?;
     let status = shell.run("igra status till").await?;
     ensure!(status.contains("backup   20"), "{status}");
@@ -160,7 +160,7 @@ async fn bad_backups_change_nothing(shell: &Shell<'_>) -> Result<()> {
         ("truncate --size -1 history.jsonl.gz", "history.jsonl.gz was changed"),
         ("sed -i 's/100/900/' policy.yaml", "policy.yaml was changed"),
         (
-            "sed -i 's/\"events\": 1/\"events\": 0/' backup.json",
+            "sed -i 's/\"events\": [0-9]*/\"events\": 0/' backup.json",
             "no valid signature from a member of this group",
         ),
     ] {
