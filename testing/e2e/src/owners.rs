@@ -55,7 +55,7 @@ async fn play(stage: &Stage) -> Result<String> {
     .await?;
     shell.refused(&format!("igra pay {thief} 1 --group bank"), "destination_not_allowed").await?;
 
-    let edit = "sed -i \"s/max: '100'/max: '200'/\" policy.yaml";
+    let edit = r#"sed -i 's/max: "100"/max: "200"/' policy.yaml"#;
     let commands = commands(&shell, "Change the policy")?.replace("$EDITOR policy.yaml", edit);
     let told = shell.run(&format!("exec 2>&1\n{commands}")).await?;
     ensure!(told.contains("the largest payment rises from 100 KAS to 200 KAS"), "{told}");
