@@ -1,4 +1,4 @@
-//! Serves the metrics and the health of a command that runs as a service: scheduled backups, a relayer or a forwarder.
+//! Serves the metrics and the health of a command that runs as a service: backups, relayer, forwarder or refill job.
 
 use std::net::SocketAddr;
 

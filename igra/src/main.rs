@@ -21,7 +21,9 @@ mod offline;
 mod payments;
 mod policy;
 mod replacement;
+mod service;
 mod terminal;
+mod wallet;
 mod web;
 
 use std::process::ExitCode;

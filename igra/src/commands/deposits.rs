@@ -6,7 +6,6 @@ mod forward;
 mod list;
 mod rescue;
 mod waiting;
-mod wallet;
 
 use anyhow::Result;
 use clap::Subcommand;

@@ -8,8 +8,8 @@ use igra_group::Wallet;
 use igra_scripts::deposit::Deposits;
 use serde_json::json;
 
-use super::{accounts::Accounts, wallet::WalletFlags};
-use crate::terminal::Bar;
+use super::accounts::Accounts;
+use crate::{terminal::Bar, wallet::WalletFlags};
 
 pub const EXAMPLES: &str = "Examples:
   igra deposits address 42 --config group.yaml

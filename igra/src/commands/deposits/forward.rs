@@ -40,7 +40,7 @@ use self::{
     admin::{Admin, Trouble},
     blocks::{Blocks, News},
     capacity::Capacities,
-    feeds::{Feeds, members_needed},
+    feeds::Feeds,
     in_flight::InFlight,
     members::Reports,
     scan::Scan,
@@ -48,11 +48,17 @@ use self::{
     survey::{Deposit, Survey},
     table::Table,
 };
-use super::{accounts::each_utxo, waiting::ForwardDepths, wallet::WalletFlags};
+use super::{accounts::each_utxo, waiting::ForwardDepths};
 use crate::{
     connect::urls::CompanionUrlFlags,
     kaspad::{Kaspad, NodeFlags, Submitted},
-    terminal::{Progress, in_words},
+    service::{
+        RECONNECT,
+        members::{Members, members_needed},
+        with_node,
+    },
+    terminal::Progress,
+    wallet::WalletFlags,
 };
 
 pub const EXAMPLES: &str = "Examples:
@@ -63,7 +69,6 @@ The forwarder runs until it is stopped. It stores nothing, and you can run any n
 
 /// The time between two rounds, unless work is left.
 const POLL: Duration = Duration::from_millis(250);
-const RECONNECT: Duration = Duration::from_secs(2);
 const SUBMITTED_AT_ONCE: usize = 16;
 /// The fewest accounts that are watched beyond `--accounts`.
 const LEAST_MARGIN: u32 = 1_000;
@@ -102,20 +107,20 @@ struct Running<'a> {
 
 impl Forward {
     pub async fn run(self) -> Result<()> {
-        let urls = self.urls.resolve();
+        let urls = self.urls.resolve()?;
         ensure!(
             urls.are_given(),
             "specify each member's API with --url: the forwarder checks that the members record who has paid"
         );
         let mut terminated = signal(SignalKind::terminate())?;
-        let (token, group) = (urls.token()?, self.wallet.receiving_group().await?);
+        let group = self.wallet.receiving_group().await?;
         let needed = members_needed(group.threshold(), group.quorum());
-        members::check_enough(&urls, needed).await?;
+        let found = Members::find(urls, needed, "forwarder", "record which account has paid").await?;
         let feeds = Feeds::new(needed, group.depths().final_);
         let reports = RefCell::new(Reports { feeds, capacities: Capacities::default() });
         tokio::select! {
             failed = self.forward(&group, &reports) => failed,
-            never = members::watch(&urls, token, group.id(), needed, &reports) => match never {},
+            never = members::watch(found, group.id(), &reports) => match never {},
             _ = terminated.recv() => Ok(()),
         }
     }
@@ -149,14 +154,9 @@ impl Forward {
             rejection: None,
         };
         loop {
-            match self.kaspad.connect(group.network()).await {
-                Ok(node) => {
-                    let Err(error) = running.work_with(&node).await;
-                    running.admin.note(Trouble::Node, Some(in_words(&error)));
-                    node.close().await;
-                }
-                Err(error) => running.admin.note(Trouble::Node, Some(in_words(&error))),
-            }
+            let cause =
+                with_node(&self.kaspad, group.network(), async |node| running.work_with(node).await).await;
+            running.admin.troubles.note(Trouble::Node, Some(cause));
             sleep(RECONNECT).await;
         }
     }
@@ -177,8 +177,8 @@ impl Running<'_> {
         let unrecorded = self.reports.borrow().feeds.obstacle(daa_score, Instant::now());
         let crowded = self.reports.borrow().capacities.obstacle(daa_score);
         let now = Now { ms: self.ms(), daa_score, may_forward: unrecorded.is_none() && crowded.is_none() };
-        self.admin.note(Trouble::Members, unrecorded);
-        self.admin.note(Trouble::Capacity, crowded);
+        self.admin.troubles.note(Trouble::Members, unrecorded);
+        self.admin.troubles.note(Trouble::Capacity, crowded);
         match self.blocks.next(node, &self.table).await? {
             News::Touched(accounts) => self.schedule.touch(accounts),
             News::Unknown => self.begin_scan(now),
@@ -197,8 +197,8 @@ impl Running<'_> {
         let total = self.schedule.total();
         self.admin.show(&total, self.schedule.highest, daa_score);
         self.rejection.take_if(|_| !total.has_ready());
-        self.admin.note(Trouble::Rejected, self.rejection.clone());
-        self.admin.note(Trouble::Node, None);
+        self.admin.troubles.note(Trouble::Rejected, self.rejection.clone());
+        self.admin.troubles.note(Trouble::Node, None);
         Ok(has_more || self.blocks.has_more() || self.scan.pages_left() > 0)
     }
 

@@ -14,9 +14,8 @@ use serde::Serialize;
 use super::{
     accounts::Accounts,
     waiting::{ForwardDepths, State},
-    wallet::WalletFlags,
 };
-use crate::{kaspad::NodeFlags, terminal::Output};
+use crate::{kaspad::NodeFlags, terminal::Output, wallet::WalletFlags};
 
 pub const EXAMPLES: &str = "Examples:
   igra deposits list 42 --config group.yaml --node grpc://localhost:16110

@@ -1,10 +1,6 @@
 //! Shows the forwarder's state: as metrics, as probes, and in its log.
 
-use std::{
-    collections::BTreeMap,
-    net::SocketAddr,
-    time::{Duration, Instant},
-};
+use std::net::SocketAddr;
 
 use anyhow::Result;
 use igra_config::text::plural;
@@ -14,15 +10,15 @@ use prometheus::{
     register_int_gauge_vec_with_registry, register_int_gauge_with_registry,
 };
 
-use super::{feeds::BLOCKS_PER_SECOND, schedule::Schedule, survey::Holding};
+use super::{schedule::Schedule, survey::Holding};
 use crate::{
     commands::deposits::waiting::State,
-    health::{self, Failure},
+    service::{
+        BLOCKS_PER_SECOND,
+        troubles::{Kind, Troubles},
+    },
     terminal::{Bar, Progress, now},
 };
-
-/// The log gets at most one line about each kind of trouble in this time.
-const QUIET: Duration = Duration::from_secs(10);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Trouble {
@@ -32,16 +28,9 @@ pub enum Trouble {
     Rejected,
 }
 
-/// The cause of each present trouble.
-type Causes = BTreeMap<Trouble, String>;
-
 pub struct Admin {
-    causes: Causes,
-    failure: Failure,
-    /// The last cause that the log shows, and since when.
-    logged: BTreeMap<Trouble, (Option<String>, Instant)>,
+    pub troubles: Troubles<Trouble>,
     scan: Option<Bar>,
-    trouble: IntGaugeVec,
     utxos: IntGaugeVec,
     submissions: IntCounterVec,
     small: IntGauge,
@@ -51,10 +40,9 @@ pub struct Admin {
     scanned: IntGauge,
 }
 
-impl Trouble {
-    const ALL: [Self; 4] = [Self::Node, Self::Members, Self::Capacity, Self::Rejected];
+impl Kind for Trouble {
+    const ALL: &'static [Self] = &[Self::Node, Self::Members, Self::Capacity, Self::Rejected];
 
-    /// The alerts in `manifests/monitoring/rules.yaml` match these labels.
     fn label(self) -> &'static str {
         match self {
             Self::Node => "node",
@@ -66,6 +54,10 @@ impl Trouble {
 
     fn pauses(self) -> bool {
         self != Self::Rejected
+    }
+
+    fn effect(self) -> &'static str {
+        if self.pauses() { "forwarding is paused" } else { "the Kaspa node rejects forwards" }
     }
 }
 
@@ -81,13 +73,10 @@ impl Admin {
             .set(watched.into());
         let submissions =
             opts("submissions_total", "Submitted forwards, including repeated ones, by result.");
-        let starting = "not connected yet";
-        let admin = Self {
-            causes: Causes::from([(Trouble::Node, starting.to_owned())]),
-            failure: health::serve(listen, registry.clone(), starting).await?,
-            logged: BTreeMap::new(),
+        let trouble = opts("trouble", "1 while the forwarder has a problem of this kind.");
+        Ok(Self {
+            troubles: Troubles::serve(listen, &registry, trouble).await?,
             scan: None,
-            trouble: gauges("trouble", "1 while the forwarder has a problem of this kind.", "kind")?,
             utxos: gauges("utxos", "UTXOs at deposit addresses, by what they wait for.", "state")?,
             submissions: register_int_counter_vec_with_registry!(submissions, &["result"], registry)?,
             small: gauge("below_minimum_sompi", "The sum of the UTXOs that are too small to forward.")?,
@@ -104,31 +93,7 @@ impl Admin {
                 "Pages of addresses that the current scan has not read yet.",
             )?,
             scanned: gauge("scan_timestamp_seconds", "When the last scan of all addresses ended, or 0.")?,
-        };
-        admin.show_troubles();
-        Ok(admin)
-    }
-
-    /// Notes that a trouble has this cause, or is over.
-    pub fn note(&mut self, trouble: Trouble, cause: Option<String>) {
-        self.causes.remove(&trouble);
-        self.causes.extend(cause.clone().map(|cause| (trouble, cause)));
-        let pause = self.causes.iter().find(|(trouble, _)| trouble.pauses());
-        self.failure.send_replace(pause.map(|(_, cause)| format!("forwarding is paused: {cause}")));
-        self.show_troubles();
-        let (before, may_log) = match self.logged.get(&trouble) {
-            Some((before, since)) => (before.clone(), since.elapsed() >= QUIET),
-            None => (None, true),
-        };
-        if cause == before || !may_log {
-            return;
-        }
-        match &cause {
-            Some(cause) if trouble.pauses() => Progress::new().warn(format!("forwarding is paused: {cause}")),
-            Some(cause) => Progress::new().warn(format!("the Kaspa node rejects forwards: {cause}")),
-            None => Progress::new().done(format!("resolved: {}", before.unwrap_or_default())),
-        }
-        self.logged.insert(trouble, (cause, Instant::now()));
+        })
     }
 
     pub fn count(&self, result: &str) {
@@ -160,12 +125,5 @@ impl Admin {
         self.small.set(total.small.0.cast_signed());
         self.oldest.set((daa_score.saturating_sub(total.ready_since) / BLOCKS_PER_SECOND).cast_signed());
         self.highest.set(highest.map_or(0, |account| account.0.into()));
-    }
-
-    fn show_troubles(&self) {
-        for trouble in Trouble::ALL {
-            let is_present = self.causes.contains_key(&trouble);
-            self.trouble.with_label_values(&[trouble.label()]).set(is_present.into());
-        }
     }
 }

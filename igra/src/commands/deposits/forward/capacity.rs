@@ -11,7 +11,7 @@ use std::collections::BTreeMap;
 use igra_api::{Capacity, Usage};
 use igra_config::text::visible;
 
-use super::feeds::MAX_LAG;
+use crate::service::MAX_LAG;
 
 /// The last report of each member that responds, by name or URL.
 #[derive(Default)]

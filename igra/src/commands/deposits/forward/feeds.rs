@@ -8,11 +8,9 @@ use std::{
 };
 
 use igra_config::text::visible;
-use igra_group::{Quorum, Threshold};
 
-pub const BLOCKS_PER_SECOND: u64 = 10;
-/// How far a member may be behind the forwarder's Kaspa node, in DAA score.
-pub const MAX_LAG: u64 = 60 * BLOCKS_PER_SECOND;
+use crate::service::{BLOCKS_PER_SECOND, MAX_LAG};
+
 /// The feed of a new group stands still until its first block is final. Any feed may stand still for this much longer.
 const PATIENCE: Duration = Duration::from_secs(3_600);
 
@@ -40,11 +38,6 @@ struct Feed {
     report: Result<Report, String>,
     through: Option<u64>,
     advanced: Instant,
-}
-
-/// One more than the dishonest members that the group tolerates, and at least two, as in the client packages.
-pub fn members_needed(threshold: Threshold, quorum: Quorum) -> usize {
-    usize::from((quorum.tolerates_lying(threshold) + 1).max(threshold.members().min(2)))
 }
 
 impl Feeds {
@@ -102,23 +95,9 @@ impl Feeds {
 
 #[cfg(test)]
 mod tests {
-    use igra_group::Network;
-
     use super::*;
 
     const HOUR: Duration = Duration::from_secs(3_600);
-
-    #[test]
-    fn as_many_members_are_needed_as_the_client_packages_need_to_agree() {
-        for (m, n, q, needed) in
-            [(1, 1, 1, 1), (1, 2, 2, 2), (2, 3, 2, 2), (3, 4, 3, 2), (3, 5, 4, 3), (2, 5, 5, 2)]
-        {
-            let threshold = Threshold::new(Network::Simnet, m, n).unwrap();
-            let quorum = Quorum::new(threshold, Some(q)).unwrap();
-
-            assert_eq!(members_needed(threshold, quorum), needed, "{m}-of-{n} with quorum {q}");
-        }
-    }
 
     #[test]
     fn forwarding_pauses_unless_enough_members_keep_up_and_each_fault_is_named() {

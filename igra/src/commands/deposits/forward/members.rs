@@ -3,31 +3,28 @@
 
 use std::{
     cell::RefCell,
-    collections::BTreeSet,
     convert::Infallible,
+    future::pending,
     time::{Duration, Instant},
 };
 
 use anyhow::{Result, bail, ensure};
 use futures::future::join_all;
-use igra_api::{Capacity, DepositsQuery, ErrorCode, FeedQuery, client::Token, routes};
+use igra_api::{Capacity, DepositsQuery, ErrorCode, FeedQuery, routes};
 use igra_group::GroupId;
-use tokio::time::{sleep, timeout};
+use tokio::time::sleep;
 
 use super::{
     capacity::{Capacities, Load},
     feeds::{Feeds, Report},
 };
 use crate::{
-    connect::{Signer, UrlFlags, is_refusal},
+    connect::{Signer, is_refusal},
+    service::members::Members,
     terminal::in_words,
 };
 
 const POLL: Duration = Duration::from_secs(3);
-/// After this time, a load balancer may have other members.
-const SEARCH_AGAIN: Duration = Duration::from_secs(300);
-/// The next search begins after this time if too few members were found behind a load balancer.
-const SEARCH_SOON: Duration = Duration::from_secs(15);
 const MAX_RESPONSE_BYTES: usize = 1024 * 1024;
 
 /// The members' last responses.
@@ -36,46 +33,14 @@ pub struct Reports {
     pub capacities: Capacities,
 }
 
-/// Fails if the URLs lead to so few members that the forwarder would pause for ever.
-pub async fn check_enough(urls: &UrlFlags, needed: usize) -> Result<()> {
-    let found = BTreeSet::from_iter(urls.signers(&None).await.into_iter().map(|signer| signer.member)).len();
-    ensure!(
-        found >= needed,
-        "{needed} members must record which account has paid, but --url leads to only {found}: pass --url once \
-         for each member. Behind a load balancer, {needed} members must be running when the forwarder starts"
-    );
-    Ok(())
-}
-
 /// Keeps `reports` up to date.
-pub async fn watch(
-    urls: &UrlFlags,
-    mut token: Option<Token>,
-    group: GroupId,
-    needed: usize,
-    reports: &RefCell<Reports>,
-) -> Infallible {
-    loop {
-        let signers = urls.signers(&token).await;
+pub async fn watch(mut members: Members, group: GroupId, reports: &RefCell<Reports>) -> Infallible {
+    let poll_all = async |signers: Vec<Signer>| {
         reports.borrow_mut().keep(&Vec::from_iter(signers.iter().map(|signer| signer.member.as_str())));
-        let until_search = if signers.len() < needed { SEARCH_SOON } else { SEARCH_AGAIN };
-        let polls = signers.into_iter().map(|signer| poll(signer, group, reports));
-        tokio::select! {
-            _ = timeout(until_search, join_all(polls)) => {}
-            new = next_token(urls, &token, POLL) => token = new,
-        }
-    }
-}
-
-/// Waits until the token file has another token. A file that cannot be read changes nothing.
-async fn next_token(urls: &UrlFlags, current: &Option<Token>, interval: Duration) -> Option<Token> {
-    loop {
-        sleep(interval).await;
-        match urls.token() {
-            Ok(token) if token != *current => return token,
-            Ok(_) | Err(_) => {}
-        }
-    }
+        join_all(signers.into_iter().map(|signer| poll(signer, group, reports))).await;
+        pending().await
+    };
+    members.with_signers(poll_all).await
 }
 
 async fn poll(signer: Signer, group: GroupId, reports: &RefCell<Reports>) {
@@ -125,37 +90,5 @@ impl Reports {
     fn keep(&mut self, members: &[&str]) {
         self.capacities.keep(members);
         self.feeds.keep(members);
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use std::fs;
-
-    use clap::Parser;
-
-    use super::*;
-
-    #[derive(Parser)]
-    struct Flags {
-        #[command(flatten)]
-        urls: UrlFlags,
-    }
-
-    #[tokio::test]
-    async fn a_replaced_token_is_used_at_once_and_a_removed_one_is_kept() {
-        let folder = tempfile::tempdir().unwrap();
-        let (access, file) = (folder.path().to_str().unwrap(), folder.path().join("api.token"));
-        let Flags { urls } = Flags::parse_from(["igra", "--url", "http://127.0.0.1:1", "--access", access]);
-        fs::write(&file, "old").unwrap();
-        let old = urls.token().unwrap();
-        let next = || next_token(&urls, &old, Duration::from_millis(1));
-
-        assert!(timeout(Duration::from_millis(50), next()).await.is_err());
-        fs::remove_file(&file).unwrap();
-        assert!(timeout(Duration::from_millis(50), next()).await.is_err());
-        fs::write(&file, "new\n").unwrap();
-
-        assert_eq!(next().await.unwrap().as_str(), "new");
     }
 }

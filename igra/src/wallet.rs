@@ -1,4 +1,4 @@
-//! The flags that identify the wallet whose deposit addresses a command derives.
+//! The flags that identify a group by its public keys.
 
 use std::path::PathBuf;
 

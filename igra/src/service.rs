@@ -1,0 +1,36 @@
+//! The parts that the forwarder and the refill job share. Both run until they are stopped, and outlast any failure of the
+//! Kaspa node or of members.
+
+pub mod members;
+pub mod troubles;
+
+use std::{convert::Infallible, time::Duration};
+
+use anyhow::Result;
+use igra_group::Network;
+
+use crate::{
+    kaspad::{Kaspad, NodeFlags},
+    terminal::in_words,
+};
+
+pub const BLOCKS_PER_SECOND: u64 = 10;
+/// How far a member may be behind the service's Kaspa node, in DAA score.
+pub const MAX_LAG: u64 = 60 * BLOCKS_PER_SECOND;
+/// The time between a failure of the Kaspa node and the next connection.
+pub const RECONNECT: Duration = Duration::from_secs(2);
+
+/// Connects to a Kaspa node, and works with it until it fails. Returns the cause.
+pub async fn with_node(
+    kaspad: &NodeFlags,
+    network: Network,
+    work: impl AsyncFnOnce(&Kaspad) -> Result<Infallible>,
+) -> String {
+    let node = match kaspad.connect(network).await {
+        Ok(node) => node,
+        Err(error) => return in_words(&error),
+    };
+    let Err(error) = work(&node).await;
+    node.close().await;
+    in_words(&error)
+}
