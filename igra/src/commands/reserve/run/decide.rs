@@ -1,0 +1,169 @@
+//! Decides whether the group needs a refill, or has a surplus to return.
+
+use igra_group::Sompi;
+
+/// The policy's marks for the group's balance.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Marks {
+    pub low: Sompi,
+    pub target: Sompi,
+    pub high: Sompi,
+    /// `None` if the policy allows no surplus now.
+    pub least_surplus: Option<Sompi>,
+}
+
+/// What one round has found.
+#[derive(Clone, Copy, Debug)]
+pub struct Facts {
+    pub marks: Marks,
+    /// The group's UTXOs at the job's own Kaspa node, including refills that the group cannot spend yet.
+    pub balance: Sompi,
+    /// The part of the balance that waiting payments need.
+    pub needed: Sompi,
+    /// What the members could spend now besides those payments.
+    pub spare: Sompi,
+    /// Whether the mempool has a transaction from the reserve: a refill, or the owners' lock or take.
+    pub is_reserve_busy: bool,
+    pub last_surplus: Stage,
+}
+
+/// How far the last surplus request is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Stage {
+    /// It has no transaction, so it would take the funds of a refill. Its deadline ends this stage.
+    Waiting,
+    /// It is being paid or voided.
+    Unsettled,
+    /// The balance reflects its outcome, or there was no request yet.
+    Ended,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Decision {
+    Rest,
+    Refill(Sompi),
+    Return(Sompi),
+}
+
+pub fn decide(facts: &Facts) -> Decision {
+    let Facts { marks, balance, needed, spare, is_reserve_busy, last_surplus } = *facts;
+    if is_reserve_busy || last_surplus == Stage::Waiting {
+        return Decision::Rest;
+    }
+    if let Some(shortfall) = facts.shortfall() {
+        return Decision::Refill(shortfall);
+    }
+    let spare = spare.min(less(balance, needed));
+    let surplus = less(spare, marks.target);
+    let is_allowed = marks.least_surplus.is_some_and(|least| surplus >= least);
+    if spare > marks.high && is_allowed && last_surplus == Stage::Ended {
+        return Decision::Return(surplus);
+    }
+    Decision::Rest
+}
+
+impl Facts {
+    /// What the group lacks to have `target` after its waiting payments, if it would have less than `low`.
+    pub fn shortfall(&self) -> Option<Sompi> {
+        let Self { marks, balance, needed, .. } = *self;
+        (balance < needed.saturating_add(marks.low))
+            .then(|| less(needed.saturating_add(marks.target), balance))
+    }
+}
+
+impl Decision {
+    /// What this round and the one before both call for. Members and node are not read at the same moment, so one round
+    /// may count a payment both as waiting and as paid, and even a needless refill uses up a window.
+    pub fn confirmed_by(self, before: Self) -> Self {
+        match (self, before) {
+            (Self::Refill(now), Self::Refill(before)) => Self::Refill(now.min(before)),
+            (Self::Return(now), Self::Return(before)) => Self::Return(now.min(before)),
+            _ => Self::Rest,
+        }
+    }
+}
+
+fn less(amount: Sompi, part: Sompi) -> Sompi {
+    amount.checked_sub(part).unwrap_or_default()
+}
+
+#[cfg(test)]
+pub mod tests {
+    use super::{Decision::*, *};
+
+    pub const MARKS: Marks =
+        Marks { low: Sompi(100), target: Sompi(300), high: Sompi(600), least_surplus: Some(Sompi(300)) };
+
+    #[test]
+    fn a_balance_outside_the_marks_goes_to_the_target() {
+        let decisions = [0, 99, 100, 600, 601].map(|balance| decide(&facts(balance, 0)));
+
+        assert_eq!(decisions, [Refill(Sompi(300)), Refill(Sompi(201)), Rest, Rest, Return(Sompi(301))]);
+    }
+
+    #[test]
+    fn one_refill_covers_the_waiting_payments_and_is_not_returned() {
+        assert_eq!(decide(&facts(700, 2_000)), Refill(Sompi(1_600)));
+        assert_eq!(decide(&facts(2_300, 2_000)), Rest);
+    }
+
+    #[test]
+    fn no_transfer_calls_for_another_one() {
+        for (balance, needed) in (0..2_000).flat_map(|balance| [0, 1, 250, 900].map(|it| (balance, it))) {
+            let after = match decide(&facts(balance, needed)) {
+                Rest => balance,
+                Refill(amount) => balance + amount.0,
+                Return(amount) => balance - amount.0,
+            };
+
+            assert!((100..=600).contains(&(after - needed)), "{balance} with {needed} waiting");
+            assert_eq!(decide(&facts(after, needed)), Rest);
+        }
+    }
+
+    #[test]
+    fn funds_that_are_not_spendable_yet_prevent_a_refill_but_are_no_surplus() {
+        assert_eq!(decide(&Facts { spare: Sompi(0), ..facts(5_000, 0) }), Rest);
+    }
+
+    #[test]
+    fn members_cannot_report_a_surplus_that_the_node_does_not_show() {
+        assert_eq!(decide(&Facts { spare: Sompi(5_000), ..facts(300, 0) }), Rest);
+    }
+
+    #[test]
+    fn nothing_competes_with_a_transaction_from_the_reserve() {
+        for balance in [0, 5_000] {
+            assert_eq!(decide(&Facts { is_reserve_busy: true, ..facts(balance, 0) }), Rest);
+        }
+    }
+
+    #[test]
+    fn an_open_surplus_prevents_another_and_delays_a_refill_only_while_it_could_take_it() {
+        let during = |last_surplus| [0, 5_000].map(|it| decide(&Facts { last_surplus, ..facts(it, 0) }));
+
+        assert_eq!(during(Stage::Waiting), [Rest, Rest]);
+        assert_eq!(during(Stage::Unsettled), [Refill(Sompi(300)), Rest]);
+    }
+
+    #[test]
+    fn no_surplus_is_requested_that_the_policy_would_deny() {
+        for least_surplus in [None, Some(Sompi(701))] {
+            assert_eq!(decide(&Facts { marks: Marks { least_surplus, ..MARKS }, ..facts(1_000, 0) }), Rest);
+        }
+    }
+
+    #[test]
+    fn a_payment_that_one_round_counts_twice_neither_causes_nor_enlarges_a_refill() {
+        let confirmed = |before, now| decide(&now).confirmed_by(decide(&before));
+
+        assert_eq!(confirmed(facts(500, 300), facts(200, 300)), Rest);
+        assert_eq!(confirmed(facts(350, 300), facts(50, 300)), Refill(Sompi(250)));
+    }
+
+    fn facts(balance: u64, needed: u64) -> Facts {
+        let (balance, needed) = (Sompi(balance), Sompi(needed));
+        let spare = less(balance, needed);
+        Facts { marks: MARKS, balance, needed, spare, is_reserve_busy: false, last_surplus: Stage::Ended }
+    }
+}
