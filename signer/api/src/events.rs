@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     group::Identity,
+    reserve::Refill,
     values::{Amount, Open, is_default},
 };
 
@@ -131,6 +132,9 @@ pub struct EventAnswer {
     /// Explains what the payment is waiting for. Present only in the response for a single payment request.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub explanation: Option<Explanation>,
+    /// When the reserve can cover the payment. Present only if the group has a reserve, and lacks the funds.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub refill: Option<Refill>,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
@@ -232,6 +236,7 @@ impl EventAnswer {
             accepted_daa: view.accepted_daa,
             depth: view.depth,
             explanation: None,
+            refill: None,
         }
     }
 

@@ -94,6 +94,10 @@ pub struct FeedItem {
     /// The UTXO at that deposit address, as `TXID:INDEX`, if `via` is `account`.
     #[new(default)]
     pub deposit_outpoint: Option<String>,
+    /// True for a deposit from the group's reserve, and for a payment to it. Absent otherwise.
+    #[new(default)]
+    #[serde(default, skip_serializing_if = "is_default")]
+    pub reserve: bool,
 }
 
 #[derive(Clone, Debug, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema, strum::IntoStaticStr)]
@@ -119,6 +123,8 @@ pub enum FeedVia {
 pub enum FeedOrigin {
     /// The group's predecessor has moved its balance here.
     Predecessor,
+    /// The funds come from the group's reserve, or from its cold address.
+    Reserve,
 }
 
 #[derive(Clone, Debug, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema, strum::IntoStaticStr)]

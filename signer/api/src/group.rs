@@ -16,6 +16,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     member::{Halt, Intervention, MemberState, Predecessor},
+    reserve::ReserveStatus,
     values::{Amount, Open},
 };
 
@@ -81,6 +82,9 @@ pub struct GroupAnswer {
     /// The address of each named recipient. During a timelock, only those on which the new and previous policy agree.
     #[serde(default)]
     pub recipient_names: BTreeMap<String, String>,
+    /// The group's reserve. Absent if the policy in force has none.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reserve: Option<Box<ReserveStatus>>,
     #[serde(flatten)]
     pub state: MemberState,
 }
@@ -176,6 +180,7 @@ impl GroupAnswer {
             tags: view.tags,
             administrators: view.administrators,
             recipient_names: view.recipient_names,
+            reserve: None,
             state,
         }
     }

@@ -35,6 +35,10 @@ pub const OWNERS: &str = "owners";
 pub const DELAYED_UNTIL: &str = "delayedUntil";
 /// The check that is there, and warns, while a guardian has frozen the group.
 pub const FROZEN: &str = "frozen";
+/// The check that is there if the group has a reserve. It never fails. Its details are the API's `ReserveStatus`.
+pub const RESERVE: &str = "reserve";
+/// The check that is there if Vault is configured, and warns if the signer has started with a key that is not wrapped.
+pub const VAULT: &str = "vault";
 /// The beginning of a warning about the tokens.
 pub const TOKENS_REFUSED: &str = "the new tokens are refused, and the last good ones are in force";
 /// A part of the message of [`KASPA_NODE`] while the signer catches up. A colon and a [`ChainRead`] may follow.
