@@ -20,6 +20,7 @@ mod messages;
 mod provisional;
 mod recent;
 mod requests;
+mod reserves;
 mod rows;
 mod state;
 #[cfg(test)]
@@ -37,6 +38,7 @@ pub(crate) use items::Deposit;
 pub(crate) use keeper::{Keeper, Progress};
 pub(crate) use lookup::Located;
 pub(crate) use provisional::{Bookmark, Listing, Unlisted};
+use reserves::Reserves;
 pub(crate) use rows::{Moment, Place, Sighting, Via};
 pub(crate) use state::Gap;
 use state::State;
@@ -56,6 +58,7 @@ pub(crate) struct Books {
     state: watch::Sender<State>,
     /// Changes after the recent blocks.
     blocks: watch::Sender<()>,
+    reserves: watch::Sender<Reserves>,
     waiting: Semaphore,
 }
 
@@ -72,6 +75,7 @@ impl Books {
     /// because they must not keep a member from paying.
     pub(crate) fn open(store: Store, group: &Group) -> Result<Self, StoreError> {
         let state = store.book_value(rows::STATE)?.and_then(|value| rows::decode(&value).ok());
+        let ever = store.book_value(rows::RESERVES)?.and_then(|value| rows::decode(&value).ok());
         Ok(Self {
             store,
             network: group.network(),
@@ -79,6 +83,7 @@ impl Books {
             depths: group.depths(),
             state: watch::channel(state.unwrap_or_default()).0,
             blocks: watch::channel(()).0,
+            reserves: watch::Sender::new(Reserves { ever: ever.unwrap_or_default(), ..Reserves::default() }),
             waiting: Semaphore::new(MAX_WAITING),
         })
     }

@@ -23,6 +23,7 @@ mod metrics;
 mod pages;
 mod place;
 mod purpose;
+mod reserve;
 mod rpc;
 mod server_state;
 mod submit;
@@ -47,6 +48,7 @@ pub use breaker::{Breaker, BreakerSettings, BreakerState, Permit};
 pub use clock::{CLOCK_TOLERANCE, shows_time};
 pub use error::{NodeError, Refusal};
 pub use metrics::{ChainMetrics, HealthReader, NodeHealth};
+pub(crate) use reserve::ReserveSpend;
 pub use rpc::Node;
 pub use submit::{Submission, Submitter};
 pub use trial::{Trial, try_node};
@@ -104,7 +106,7 @@ impl Chain {
         metrics: ChainMetrics,
     ) -> Self {
         let node = Node::new(endpoints, BreakerSettings::default(), metrics.clone());
-        Self::start(node, group, beginning, cursor_daa, inputs, metrics, Box::new(drop))
+        Self::start(node, group, beginning, cursor_daa, inputs, metrics, Witness::default())
     }
 
     /// As [`Chain::spawn`], with other breakers.
@@ -117,7 +119,7 @@ impl Chain {
         metrics: ChainMetrics,
     ) -> Self {
         let node = Node::new(endpoints, breaker, metrics.clone());
-        Self::start(node, group, beginning, None, inputs, metrics, Box::new(drop))
+        Self::start(node, group, beginning, None, inputs, metrics, Witness::default())
     }
 
     /// As [`Chain::resume`], with nodes of which some may be forbidden already.

@@ -35,6 +35,8 @@ use self::queues::Senders;
 use crate::{
     audit::{Found, Search},
     books::Books,
+    date::utc_now,
+    reserve::{self, SharedReserve},
 };
 
 /// The most requests of one kind in the queue: halts, other orders, payments or reads. With more, callers of that kind
@@ -59,6 +61,7 @@ pub struct ApiHandle {
     capacity: watch::Receiver<Capacity>,
     /// A handle must not keep the store open after the signer has stopped.
     books: Weak<Books>,
+    reserve: SharedReserve,
 }
 
 impl ApiHandle {
@@ -71,7 +74,8 @@ impl ApiHandle {
     pub(crate) fn with_senders(senders: Senders) -> Self {
         let open_payments = Arc::new(Semaphore::new(OPEN_PAYMENTS));
         let (pace, (_, capacity)) = (Pace::default(), watch::channel(Capacity::default()));
-        Self { senders, reads: Priority::Read, open_payments, pace, capacity, books: Weak::new() }
+        let (books, reserve) = Default::default();
+        Self { senders, reads: Priority::Read, open_payments, pace, capacity, books, reserve }
     }
 
     /// A handle for the reads that are part of a more urgent request.
@@ -86,6 +90,15 @@ impl ApiHandle {
     /// They are read beside the loop.
     pub(crate) fn books(&self) -> Option<Arc<Books>> {
         self.books.upgrade()
+    }
+
+    pub(crate) fn with_reserve(self, reserve: SharedReserve) -> Self {
+        Self { reserve, ..self }
+    }
+
+    /// None if the group has no reserve. Reading it does not wait for a busy loop.
+    pub(crate) fn reserve(&self) -> Option<reserve::View> {
+        self.reserve.view()
     }
 
     pub(crate) fn with_capacity(self, capacity: watch::Receiver<Capacity>) -> Self {
@@ -130,7 +143,11 @@ impl ApiHandle {
 
     /// See [`Request::Explain`].
     pub async fn explain(&self, key: EventKey) -> Result<Option<(SessionView, Explanation)>, NoAnswer> {
-        self.ask(|answer| Request::Explain { key, answer }).await
+        let mut explained = self.ask(|answer| Request::Explain { key, answer }).await?;
+        if let Some(((payment, explanation), reserve)) = explained.as_mut().zip(self.reserve()) {
+            reserve.explain(payment, explanation, utc_now());
+        }
+        Ok(explained)
     }
 
     /// See [`Request::Sessions`].

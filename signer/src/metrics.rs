@@ -9,6 +9,7 @@ mod group;
 mod optional;
 mod phases;
 mod process;
+mod reserve;
 
 use std::{
     sync::{Arc, Mutex},
@@ -19,7 +20,10 @@ use igra_core::{Alarm, DenialCode, Ignored, Note};
 use prometheus::{Histogram, IntCounter, IntCounterVec, IntGauge, IntGaugeVec, Registry, TextEncoder};
 use strum::{IntoStaticStr, VariantArray};
 
-pub(crate) use self::build::{BUCKETS, register};
+pub(crate) use self::{
+    build::{BUCKETS, register},
+    reserve::ReserveGauges,
+};
 use self::{
     build::{counter, counters, gauge, gauges, histogram, now_seconds},
     phases::Phases,

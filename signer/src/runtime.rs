@@ -10,8 +10,10 @@ pub(crate) mod effects;
 pub(crate) mod intake;
 pub(crate) mod last_backup;
 pub(crate) mod notes;
+pub(crate) mod reserve;
 pub(crate) mod spans;
 pub(crate) mod submitting;
+pub(crate) mod witness;
 
 use std::{collections::VecDeque, path::PathBuf, pin::pin, sync::Arc, time::Duration};
 
@@ -29,6 +31,7 @@ use self::{
     clock::Clock,
     effects::Performer,
     last_backup::LastBackup,
+    reserve::ReserveReporter,
 };
 use crate::{
     chain::{Node, WatchedCoins},
@@ -89,6 +92,7 @@ pub(crate) struct Signer {
     /// Tells the writer of the audit log's copies the newest entry.
     pub audited: tokio::sync::watch::Sender<u64>,
     pub bookkeeping: Bookkeeping,
+    pub reserve: ReserveReporter,
     pub last_backup: LastBackup,
     /// Answers to effects, for the next turn.
     pub own: VecDeque<Input>,
@@ -220,7 +224,12 @@ impl Signer {
             Request::MayHaveMissed { key, answer } => {
                 turn.answer(answer, self.coordinator.may_have_missed(&key))
             }
-            Request::Group { answer } => turn.answer(answer, self.coordinator.view()),
+            Request::Group { answer } => {
+                let view = self.coordinator.view();
+                // The refill job subtracts the waiting payments from the balance, so they must not be older.
+                self.reserve.show(&self.coordinator, &view);
+                turn.answer(answer, view);
+            }
             Request::Held { after, limit, answer } => {
                 turn.answer(answer, self.coordinator.held_sessions(after, limit))
             }
@@ -331,6 +340,7 @@ impl Signer {
         self.troubles = view.members.iter().map(|member| member.trouble).collect();
         self.standing.set(view, &self.rules.borrow().file_hash, self.coordinator.high_fee_rate());
         self.metrics.group.show_standing(view);
+        self.reserve.show(&self.coordinator, view);
         if self.suspected && view.quarantine.is_none() {
             self.suspected = false;
             // The next start would begin another quarantine, which is safe.

@@ -10,6 +10,7 @@ mod deposits;
 mod ended;
 mod members;
 mod payments;
+mod reserve;
 mod results;
 mod search;
 mod standing;
@@ -50,6 +51,7 @@ use crate::{
     books::{Balances, Books, BooksError, Deposit},
     date::utc_now,
     handle::NoAnswer,
+    reserve::View,
 };
 
 const STYLES: &str = include_str!("page/page.css");
@@ -76,6 +78,7 @@ struct Look {
     ended: Ended,
     deposits: Vec<Deposit>,
     balances: Option<Balances>,
+    reserve: Option<View>,
 }
 
 /// What the reader has asked for in addition.
@@ -117,7 +120,14 @@ async fn look(api: &Api) -> Result<Look, NoAnswer> {
     let ended = Ended::read(api, &overview).await;
     let deposits = from_books(api, Books::recent_deposits).await.unwrap_or_default();
     let balances = from_books(api, |books| books.balances(chart::POINTS)).await.ok();
-    Ok(Look { overview, budgets: Budgets { views, names }, ended, deposits, balances })
+    Ok(Look {
+        overview,
+        budgets: Budgets { views, names },
+        ended,
+        deposits,
+        balances,
+        reserve: api.handle.reserve(),
+    })
 }
 
 async fn from_books<T: Send + 'static>(
@@ -163,10 +173,11 @@ struct Content {
 }
 
 fn page(look: &Look, asked: &Asked<'_>, identity: &Identity, now: UnixSeconds) -> Content {
-    let Look { overview, budgets, ended, deposits, balances } = look;
+    let Look { overview, budgets, ended, deposits, balances, reserve } = look;
     let Overview { group, waiting: _, accepted: _, ended: _, denied, refused } = overview;
-    let payments = payments::Payments::of(overview, now);
-    let standing = Standing::of(group, &payments, budgets);
+    let payments = payments::Payments::of(overview, reserve.as_ref(), now);
+    let reserve = reserve.as_ref().map(|view| view.status(now));
+    let standing = Standing::of(group, &payments, budgets, reserve.as_ref());
     let body = html! {
         header #top data-part {
             (standing.headline(group))
@@ -182,6 +193,7 @@ fn page(look: &Look, asked: &Asked<'_>, identity: &Identity, now: UnixSeconds) -
             }
             div #group data-part {
                 (chart::section(balances.as_ref(), now))
+                @if let Some(status) = &reserve { (reserve::section(status, now)) }
                 (budgets.section(now))
                 (members::section(group, now))
                 (payments::refused(group, identity.network, denied, refused, now))

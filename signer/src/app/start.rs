@@ -29,7 +29,7 @@ use crate::{
     health::{Concern, Health, Heartbeat, checks::Checks},
     keys::{SigningKey, TransportKey},
     memory,
-    metrics::Metrics,
+    metrics::{Metrics, ReserveGauges},
     policy::{
         self, Rules, Setting,
         baseline::BothPolicies,
@@ -37,14 +37,10 @@ use crate::{
         owners::{Pinned, check_nodes},
         source_names,
     },
+    reserve::{SharedReserve, watcher},
     runtime::{
-        Signer, Turn,
-        arrivals::Arrivals,
-        bookkeeping::{Bookkeeping, witness},
-        clock::Clock,
-        effects::Performer,
-        last_backup::LastBackup,
-        submitting::submitting,
+        Signer, Turn, arrivals::Arrivals, bookkeeping::Bookkeeping, clock::Clock, effects::Performer,
+        last_backup::LastBackup, reserve::ReserveReporter, submitting::submitting, witness::witness,
     },
     store::{Identity, Store, StoreError},
     watched_file::Reread,
@@ -175,9 +171,19 @@ async fn assemble(
     };
     let mut tasks = Tasks::default();
     let books = Arc::new(Books::open(store.clone(), &group)?);
+    let reserve = SharedReserve::default();
+    let reporter = ReserveReporter::new(
+        &group,
+        rules.policy.restrictions.reserve.as_ref(),
+        reserve.clone(),
+        books.clone(),
+    );
     let (senders, requests) = Queues::new();
     let (capacity, newest_capacity) = watch::channel(Capacity::default());
-    let handle = ApiHandle::with_senders(senders).with_books(&books).with_capacity(newest_capacity);
+    let handle = ApiHandle::with_senders(senders)
+        .with_books(&books)
+        .with_capacity(newest_capacity)
+        .with_reserve(reserve.clone());
     let (senders, arrivals) = Arrivals::new(requests);
 
     check_nodes(&config.kaspa_node.endpoints, &rules)?;
@@ -199,17 +205,20 @@ async fn assemble(
         cursor_daa,
         senders.chain,
         chain_metrics,
-        witness(books.clone()),
+        witness(books.clone(), reserve.clone(), group.network()),
     );
     let (submitting, work_off) = submitting(chain.submitter(), senders.outcomes);
     tasks.spawn("the transaction submission queue", work_off);
+    let gauges = ReserveGauges::new(metrics.registry());
+    tasks.spawn("the reserve watcher", watcher::watch(reserve.clone(), node.clone(), gauges));
 
     let settings = Settings { drop_gossip: gossip_is_dropped(), ..Settings::of(&config, &group, me) };
     let secret = transport_key.for_endpoint();
     let gossip = Gossip::spawn(settings, &secret, senders.gossip, GossipMetrics::register(&metrics)?).await?;
 
     let disk = Disk::default();
-    let checks = Checks::new(&group, &store, chain.health(), gossip.handle(), &metrics, disk.clone());
+    let checks =
+        Checks::new(&group, &store, chain.health(), gossip.handle(), &metrics, disk.clone(), reserve);
     let reader = match pinned {
         Some(pinned) => pinned.reader(rules.clone()),
         None => policy::unsigned(policy_file.file(), Setting::of(&config, &group)),
@@ -280,6 +289,7 @@ async fn assemble(
         disk,
         audited,
         bookkeeping,
+        reserve: reporter,
         own: VecDeque::new(),
     };
     first_turn(&mut signer, step, signed.into_iter().chain([Input::SourceNames(source_names)])).await?;

@@ -18,6 +18,7 @@ pub(crate) struct Deposit {
     pub seen: UnixSeconds,
     pub is_final: bool,
     pub via: Option<Via>,
+    pub is_from_reserve: bool,
 }
 
 impl Books {
@@ -32,6 +33,7 @@ impl Books {
                 seen: UnixSeconds(seen),
                 is_final: stored.is_final,
                 via,
+                is_from_reserve: self.is_from_reserve(via),
             }));
         }
         Ok(deposits)
@@ -63,7 +65,7 @@ impl Books {
         let rest = Sompi(explained.0.abs_diff(spent.0));
         if explained > spent {
             let via = self.value(&rows::via_key(&place.transaction))?;
-            let mut received = deposit(rest, via, stored.is_inherited, place, time);
+            let mut received = self.deposit(rest, via, stored.is_inherited, place, time);
             if payments.iter().flatten().any(|payment| payment.recipient == self.wallet) {
                 received.via = Some(Open::Known(FeedVia::OwnPayment));
             }
@@ -88,10 +90,37 @@ impl Books {
         item.source = asked.as_ref().map(|asked| asked.source.0.clone());
         item.id = asked.as_ref().and_then(|asked| asked.evidence.request_id());
         item.recipient = payment.and_then(|payment| payment.recipient.to_address(self.network));
+        item.reserve =
+            item.kind == FeedItemKind::Paid && payment.is_some_and(|paid| self.is_reserve(&paid.recipient));
         // Other members may have paid another request with this id.
         item.memo =
             asked.filter(|asked| end.is_some_and(|end| end.fits(&asked.payment))).map(|asked| asked.memo);
         item
+    }
+
+    pub(super) fn deposit(
+        &self,
+        amount: Sompi,
+        via: Option<Via>,
+        is_inherited: bool,
+        place: Place,
+        time: u64,
+    ) -> FeedItem {
+        let mut deposit = item(FeedItemKind::Deposit, Some(amount), place, time);
+        deposit.reserve = self.is_from_reserve(via);
+        let inherited = is_inherited.then_some(FeedOrigin::Predecessor);
+        deposit.origin = inherited.or(deposit.reserve.then_some(FeedOrigin::Reserve)).map(Open::Known);
+        let via = match via {
+            None => FeedVia::Unknown,
+            Some(Via::Direct | Via::ScriptHash(_)) => FeedVia::Direct,
+            Some(Via::Mining) => FeedVia::Mining,
+            Some(Via::Account(account, coin)) => {
+                (deposit.account, deposit.deposit_outpoint) = (Some(account), Some(coin.to_string()));
+                FeedVia::Account
+            }
+        };
+        deposit.via = Some(Open::Known(via));
+        deposit
     }
 
     fn fee(
@@ -108,28 +137,6 @@ impl Books {
         let outputs = booked.outputs.or(plain)?;
         Some(booked.spent?.checked_sub(outputs).unwrap_or_default())
     }
-}
-
-pub(super) fn deposit(
-    amount: Sompi,
-    via: Option<Via>,
-    is_inherited: bool,
-    place: Place,
-    time: u64,
-) -> FeedItem {
-    let mut deposit = item(FeedItemKind::Deposit, Some(amount), place, time);
-    deposit.origin = is_inherited.then_some(Open::Known(FeedOrigin::Predecessor));
-    let via = match via {
-        None => FeedVia::Unknown,
-        Some(Via::Direct) => FeedVia::Direct,
-        Some(Via::Mining) => FeedVia::Mining,
-        Some(Via::Account(account, coin)) => {
-            (deposit.account, deposit.deposit_outpoint) = (Some(account), Some(coin.to_string()));
-            FeedVia::Account
-        }
-    };
-    deposit.via = Some(Open::Known(via));
-    deposit
 }
 
 pub(super) fn item(kind: FeedItemKind, amount: Option<Sompi>, place: Place, time: u64) -> FeedItem {

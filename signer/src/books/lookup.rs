@@ -13,6 +13,7 @@ pub(crate) struct Located {
     pub stored: StoredTransaction,
     /// How it arrived, if it is a deposit.
     pub via: Option<Via>,
+    pub is_from_reserve: bool,
     /// See [`Books::time_at`].
     pub time: Option<UnixSeconds>,
 }
@@ -22,7 +23,8 @@ impl Books {
         let is_ours = |stored: &StoredTransaction| !stored.spends.is_empty() || !stored.pays.is_empty();
         let Some(stored) = self.transaction(&id)?.filter(is_ours) else { return Ok(None) };
         let time = self.time_at(Place { daa_score: stored.daa_score, transaction: id })?;
-        Ok(Some(Located { stored, via: self.value(&rows::via_key(&id))?, time }))
+        let via = self.value(&rows::via_key(&id))?;
+        Ok(Some(Located { stored, via, is_from_reserve: self.is_from_reserve(via), time }))
     }
 
     /// The time that the feed gives a transaction. None until it is booked.

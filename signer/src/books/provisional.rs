@@ -15,7 +15,7 @@ use igra_tx::{EventKey, Output, PayloadHash, Payment};
 
 use super::{
     Books, BooksError, Gap, Place,
-    items::{deposit, item},
+    items::item,
     recent::{Block, Movement, Recent},
     rows::{self, BOOKED, Booked},
 };
@@ -195,7 +195,7 @@ impl Books {
             let place = Place { daa_score, transaction };
             match (lane, movement) {
                 (Lane::Deposits, Movement::Deposit { amount, via, is_inherited }) => {
-                    items.push(deposit(amount, via, is_inherited, place, time));
+                    items.push(self.deposit(amount, via, is_inherited, place, time));
                 }
                 (Lane::Payments, Movement::Payments(payments)) => {
                     for (event, output) in payments {

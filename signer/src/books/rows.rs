@@ -22,6 +22,8 @@ const ACCOUNT: u8 = b'$';
 
 /// The [`super::recent::Span`].
 pub(super) const SPAN: &[u8] = b"=recent";
+/// The scripts of all reserves that a policy has had.
+pub(super) const RESERVES: &[u8] = b"=reserves";
 /// The [`super::State`].
 pub(super) const STATE: &[u8] = b"=state";
 /// The [`Moment`] up to which the node showed nothing, when it last began anew.
@@ -79,6 +81,8 @@ pub(crate) enum Via {
     Mining,
     /// It forwards this coin from the deposit address of this account.
     Account(u32, Outpoint),
+    /// A direct deposit whose inputs all spend this pay-to-script-hash script.
+    ScriptHash([u8; 35]),
 }
 
 /// A final transaction. The core's records have the rest.

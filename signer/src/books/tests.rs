@@ -2,6 +2,7 @@
 
 pub(crate) mod member;
 mod provisional;
+mod reserve;
 
 use futures::FutureExt;
 use igra_api::{

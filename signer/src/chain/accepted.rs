@@ -23,6 +23,7 @@ use super::{
     NodeError,
     concern::Concern,
     place::Place,
+    reserve::{ReserveSpend, ShownInput},
     rpc::Line,
     witness::{Seen, Via},
 };
@@ -41,6 +42,9 @@ const MERGED_AT_ONCE: usize = 4;
 /// An accepted transaction as one merged block has it.
 type Merged = (AcceptedTransaction, Via);
 
+/// What some merged blocks have of the accepted transactions.
+type Walked = (Vec<Merged>, Vec<ReserveSpend>);
+
 /// The changes between one place on the virtual chain and a later one.
 #[derive(Default)]
 pub(super) struct Advance {
@@ -52,6 +56,8 @@ pub(super) struct Advance {
     pub seen: Vec<Seen>,
     /// All blocks that joined the chain; none if the cursor is the node's last block, or the node is behind it.
     pub joined: Vec<Place>,
+    /// The spends from the reserve, each with the block that accepted it.
+    pub reserve_spends: Vec<(Place, ReserveSpend)>,
 }
 
 impl Advance {
@@ -93,10 +99,12 @@ fn read(answer: &GetVirtualChainFromBlockV2Response, concern: &Concern) -> Resul
             let spent: Vec<Option<UtxoEntry>> = shown.inputs.iter().map(spent_by).collect();
             let transaction = Transaction::try_from(shown.clone()).map_err(|_| lacks("whole transaction"))?;
             let Some(told) = concern.tell(&transaction, &spent) else { continue };
-            let (inputs, via) = (concern.shares(&told.spends, &spent), concern.via(&transaction));
+            let (inputs, via) = (concern.shares(&told.spends, &spent), concern.via(&transaction, &spent));
             advance.seen.extend(Seen::of(&told, place, inputs, Some(via)));
             transactions.push(told);
         }
+        let spends = accepted.accepted_transactions.iter().filter_map(|shown| reserve_spend(shown, concern));
+        advance.reserve_spends.extend(spends.map(|spend| (place, spend)));
         advance.join(place, transactions);
     }
     Ok(advance)
@@ -120,11 +128,22 @@ fn concerns(shown: &RpcOptionalTransaction, concern: &Concern) -> bool {
 }
 
 fn spends_known(input: &RpcOptionalTransactionInput, concern: &Concern) -> bool {
-    let entry = input.verbose_data.as_ref().and_then(|data| data.utxo_entry.as_ref());
-    match entry.and_then(|entry| entry.script_public_key.as_ref()) {
-        Some(spent) => concern.is_known(spent),
-        None => input.signature_script.as_ref().is_some_and(|bytes| concern.reveals_redeem_script(bytes)),
+    match scripts_of(input) {
+        (Some(spent), _) => concern.is_known(spent),
+        (None, signature_script) => concern.reveals_redeem_script(signature_script),
     }
+}
+
+fn reserve_spend(shown: &RpcOptionalTransaction, concern: &Concern) -> Option<ReserveSpend> {
+    let outputs =
+        shown.outputs.iter().filter_map(|output| output.script_public_key.as_ref().zip(output.value));
+    ReserveSpend::of(concern.reserve.as_ref()?, shown.inputs.iter().map(scripts_of), outputs)
+}
+
+fn scripts_of(input: &RpcOptionalTransactionInput) -> ShownInput<'_> {
+    let entry = input.verbose_data.as_ref().and_then(|data| data.utxo_entry.as_ref());
+    let spent = entry.and_then(|entry| entry.script_public_key.as_ref());
+    (spent, input.signature_script.as_deref().unwrap_or_default())
 }
 
 fn spends_watched(input: &RpcOptionalTransactionInput, concern: &Concern) -> bool {
@@ -155,7 +174,8 @@ pub(super) async fn walk(
     let blocks: Vec<_> =
         answer.accepted_transaction_ids.iter().map(|accepted| walk_block(line, accepted, concern)).collect();
     let mut blocks = stream::iter(blocks).buffered(AT_ONCE);
-    while let Some((place, copies)) = blocks.try_next().await? {
+    while let Some((place, (copies, spends))) = blocks.try_next().await? {
+        advance.reserve_spends.extend(spends.into_iter().map(|spend| (place, spend)));
         let transactions = once_each(copies);
         advance
             .seen
@@ -180,15 +200,16 @@ async fn walk_block(
     line: &Line,
     accepted: &RpcAcceptedTransactionIds,
     concern: &Concern,
-) -> Result<(Place, Vec<Merged>), NodeError> {
+) -> Result<(Place, Walked), NodeError> {
     let ids: BTreeSet<Hash> = accepted.accepted_transaction_ids.iter().copied().collect();
     let hash = accepted.accepting_block_hash;
     let chain_block = header(line, hash).await?;
     let data = chain_block.verbose_data.as_ref().ok_or_else(|| lacks("merged blocks"))?;
     let merged = data.merge_set_blues_hashes.iter().chain(&data.merge_set_reds_hashes);
     let merged: Vec<_> = merged.map(|merged| walk_merged(line, *merged, &ids, concern)).collect();
-    let copies = stream::iter(merged).buffered(MERGED_AT_ONCE).try_concat().await?;
-    Ok((place_in(hash, &chain_block), copies))
+    let walked: Vec<Walked> = stream::iter(merged).buffered(MERGED_AT_ONCE).try_collect().await?;
+    let (copies, spends): (Vec<_>, Vec<_>) = walked.into_iter().unzip();
+    Ok((place_in(hash, &chain_block), (copies.concat(), spends.concat())))
 }
 
 /// The transactions with these ids in one merged block, as far as they concern the group.
@@ -197,10 +218,12 @@ async fn walk_merged(
     hash: Hash,
     ids: &BTreeSet<Hash>,
     concern: &Concern,
-) -> Result<Vec<Merged>, NodeError> {
+) -> Result<Walked, NodeError> {
     let call = |client: GrpcClient| async move { client.get_block(hash, true).await };
-    let bodies = line.ask("get_block", LIMIT, call).await?.transactions;
-    Ok(bodies.iter().filter_map(|body| walk_transaction(body, ids, concern)).collect())
+    let mut bodies = line.ask("get_block", LIMIT, call).await?.transactions;
+    bodies.retain(|body| body.verbose_data.as_ref().is_some_and(|data| ids.contains(&data.transaction_id)));
+    let copies = bodies.iter().filter_map(|body| walk_transaction(body, concern)).collect();
+    Ok((copies, bodies.iter().filter_map(|body| walk_reserve_spend(body, concern)).collect()))
 }
 
 /// The place of a block that the node knows.
@@ -220,7 +243,7 @@ async fn header(line: &Line, hash: Hash) -> Result<RpcBlock, NodeError> {
 }
 
 /// These calls do not show the coins that an input spends, so the signers stay unknown.
-fn walk_transaction(shown: &RpcTransaction, ids: &BTreeSet<Hash>, concern: &Concern) -> Option<Merged> {
+fn walk_transaction(shown: &RpcTransaction, concern: &Concern) -> Option<Merged> {
     let pays = shown.outputs.iter().any(|output| concern.is_known(&output.script_public_key));
     let spends = || shown.inputs.iter().any(|input| concern.reveals_redeem_script(&input.signature_script));
     let watched = || {
@@ -228,12 +251,18 @@ fn walk_transaction(shown: &RpcTransaction, ids: &BTreeSet<Hash>, concern: &Conc
             shown.inputs.iter().map(|input| kaspa::from_outpoint(input.previous_outpoint.into()));
         outpoints.any(|outpoint| concern.watched.contains(&outpoint))
     };
-    if !ids.contains(&shown.verbose_data.as_ref()?.transaction_id) || !(pays || spends() || watched()) {
+    if !(pays || spends() || watched()) {
         return None;
     }
     let transaction = Transaction::try_from(shown.clone()).ok()?;
     let told = concern.tell(&transaction, &vec![None; transaction.inputs.len()])?;
-    Some((told, concern.via(&transaction)))
+    Some((told, concern.via(&transaction, &[])))
+}
+
+fn walk_reserve_spend(shown: &RpcTransaction, concern: &Concern) -> Option<ReserveSpend> {
+    let inputs = shown.inputs.iter().map(|input| (None, input.signature_script.as_slice()));
+    let outputs = shown.outputs.iter().map(|output| (&output.script_public_key, output.value));
+    ReserveSpend::of(concern.reserve.as_ref()?, inputs, outputs)
 }
 
 pub(super) fn block_id(hash: &Hash) -> BlockId {

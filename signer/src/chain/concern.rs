@@ -1,12 +1,18 @@
 //! Finds the transactions that concern a group, and makes what the core is told about them.
 
+use std::sync::Arc;
+
 use igra_core::AcceptedTransaction;
 use igra_group::{Group, Predecessor, Sompi, Wallet};
-use igra_scripts::deposit::Deposits;
+use igra_scripts::{deposit::Deposits, reserve::Reserve};
 use igra_tx::{Outpoint, Script, kaspa, signers_of};
 use kaspa_consensus_core::tx::{ScriptPublicKey, Transaction, UtxoEntry};
+use kaspa_txscript::{pay_to_script_hash_script, script_class::ScriptClass};
 
 use super::{watched::Watched, witness::Via};
+
+/// A signature with its hash type.
+const SIGNATURE_BYTES: usize = 65;
 
 /// Recognises transactions that spend coins of a group or of its predecessor, or that pay one of them.
 pub(super) struct Concern {
@@ -15,6 +21,8 @@ pub(super) struct Concern {
     theirs: Option<Owner>,
     deposits: Deposits,
     pub(super) watched: Watched,
+    /// The core is not told of its spends.
+    pub(super) reserve: Option<Arc<Reserve>>,
 }
 
 /// How a wallet's coins are recognised.
@@ -53,7 +61,7 @@ impl Concern {
     pub(super) fn of(group: &Group, watched: Watched) -> Self {
         let theirs = group.predecessor().map(|predecessor: &Predecessor| Owner::of(&predecessor.wallet));
         let (ours, deposits) = (Owner::of(group.wallet()), Deposits::of(group.wallet()));
-        Self { group: group.clone(), ours, theirs, deposits, watched }
+        Self { group: group.clone(), ours, theirs, deposits, watched, reserve: None }
     }
 
     /// Whether this is the script of coins of the group or of its predecessor.
@@ -109,13 +117,13 @@ impl Concern {
     }
 
     /// How an accepted transaction that pays the group arrived. It needs the signature scripts.
-    pub(super) fn via(&self, transaction: &Transaction) -> Via {
+    pub(super) fn via(&self, transaction: &Transaction, spent: &[Option<UtxoEntry>]) -> Via {
         // A rescue can pay less than a forward, and nobody may get credit for a UTXO that the group never spends.
         let is_spendable = transaction.outputs.iter().all(|output| Sompi(output.value) >= self.group.dust());
         match self.deposits.forwarded(transaction).filter(|_| is_spendable) {
             Some((account, coin)) => Via::Account(account, coin),
             None if transaction.is_coinbase() => Via::Mining,
-            None => Via::Direct,
+            None => shared_script(transaction, spent).map_or(Via::Direct, Via::ScriptHash),
         }
     }
 
@@ -147,6 +155,19 @@ impl Concern {
     }
 }
 
+/// The pay-to-script-hash script that all inputs spend, if there is one.
+fn shared_script(transaction: &Transaction, spent: &[Option<UtxoEntry>]) -> Option<[u8; 35]> {
+    let mut scripts = transaction.inputs.iter().enumerate().map(|(at, input)| match spent.get(at) {
+        Some(Some(entry)) => Some(entry.script_public_key.clone()),
+        Some(None) | None => kaspa::last_push(&input.signature_script)
+            .filter(|pushed| pushed.len() != SIGNATURE_BYTES)
+            .map(|redeem_script| pay_to_script_hash_script(&redeem_script)),
+    });
+    let first =
+        scripts.next()?.filter(|first| matches!(ScriptClass::from_script(first), ScriptClass::ScriptHash))?;
+    first.script().try_into().ok().filter(|_| scripts.all(|script| script.as_ref() == Some(&first)))
+}
+
 #[cfg(test)]
 mod tests {
     use igra_group::{Network, SignatureScheme::Schnorr};
@@ -154,7 +175,7 @@ mod tests {
         deposit::{Account, MINIMUM},
         signing::SigningFile,
     };
-    use igra_tx::TransactionId;
+    use igra_tx::{Coin, FeeRate, TransactionId};
     use tokio::sync::watch;
 
     use super::*;
@@ -175,9 +196,41 @@ mod tests {
         for transaction in [forward, rescue] {
             let paid = transaction.outputs[0].value;
 
-            assert!(matches!(with_dust(paid).via(&transaction), Via::Account(Account(7), _)));
-            assert_eq!(with_dust(paid + 1).via(&transaction), Via::Direct);
+            assert!(matches!(with_dust(paid).via(&transaction, &[]), Via::Account(Account(7), _)));
+            assert!(matches!(with_dust(paid + 1).via(&transaction, &[]), Via::ScriptHash(_)));
         }
+    }
+
+    #[test]
+    fn a_deposit_is_from_the_reserve_only_if_all_its_inputs_are() {
+        let reserve = Reserve::parse(include_bytes!("../../../releases/reserve-1.json")).unwrap();
+        let coins = [0, 1].map(|index| Coin {
+            outpoint: Outpoint { transaction: TransactionId::from_bytes([7; 32]), index },
+            amount: Sompi(100_000_000_000),
+            script: reserve.script().clone(),
+            daa_score: 1,
+            coinbase: false,
+        });
+        let key = schnorr_key(100);
+        let refill = reserve.refill(
+            &coins,
+            1_000,
+            coins[0].amount,
+            FeeRate::new(100),
+            &reserve.parameters().refill_key,
+        );
+        let (refill, concern) = (refill.unwrap().sign(|hash| key.sign(hash)), with_dust(MINIMUM.0));
+        let own = Some(kaspa::utxo_entry(&coins[0]));
+        let other = Some(kaspa::utxo_entry(&Coin {
+            script: Script { version: 0, bytes: vec![0x51] },
+            ..coins[0].clone()
+        }));
+        let from_reserve = Via::ScriptHash(reserve.script().bytes.as_slice().try_into().unwrap());
+
+        assert_eq!(concern.via(&refill, &[own.clone(), own.clone()]), from_reserve);
+        assert_eq!(concern.via(&refill, &[]), from_reserve);
+        assert_eq!(concern.via(&refill, &[own, other.clone()]), Via::Direct);
+        assert_eq!(concern.via(&refill, &[other.clone(), other]), Via::Direct);
     }
 
     fn with_dust(sompi: u64) -> Concern {

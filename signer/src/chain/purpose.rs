@@ -13,6 +13,8 @@ pub(super) enum Purpose {
     Coins,
     /// Submitting transactions.
     Submissions,
+    /// Reading the reserve's UTXOs.
+    Reserve,
 }
 
 impl Purpose {

@@ -199,7 +199,7 @@ impl Line {
             return Err(NodeError::Rejected);
         };
         let limit = match self.purpose {
-            Purpose::Chain | Purpose::Coins => connection.timeouts.of(method, limit),
+            Purpose::Chain | Purpose::Coins | Purpose::Reserve => connection.timeouts.of(method, limit),
             // A submission has its effect without a response, and others wait behind it.
             Purpose::Submissions => limit,
         };
@@ -241,15 +241,15 @@ impl Line {
         self.node.may_postpone_utxos.load(Ordering::Relaxed)
     }
 
-    /// As [`Line::ask`], for the encoded UTXOs at some addresses.
+    /// As [`Line::ask`], for the encoded UTXOs at some addresses. It fails if there are more than `most`.
     pub(super) async fn ask_utxos(
         &self,
         method: &'static str,
         limit: Duration,
         addresses: &[Address],
+        most: usize,
     ) -> Result<Vec<Bytes>, NodeError> {
         let connection = self.endpoint.connection(self.purpose);
-        let most = self.most_utxos();
         let round_trip = Duration::from_micros(self.endpoint.round_trip_us.load(Ordering::Relaxed));
         let accepted = Accepted::new(most, round_trip);
         let call = move |_: GrpcClient| async move {
@@ -259,9 +259,12 @@ impl Line {
             entries
         };
         let entries = self.ask(method, limit, call).await?;
-        let found = entries.as_ref().map_or(most.saturating_add(1), Vec::len);
-        self.node.metrics.utxos(found, most);
-        self.node.utxo_usage.send_replace(Some(Usage::new(found, most)));
+        // The signer's capacity is that of its wallet.
+        if self.purpose != Purpose::Reserve {
+            let found = entries.as_ref().map_or(most.saturating_add(1), Vec::len);
+            self.node.metrics.utxos(found, most);
+            self.node.utxo_usage.send_replace(Some(Usage::new(found, most)));
+        }
         entries.ok_or(NodeError::TooManyUtxos { most })
     }
 

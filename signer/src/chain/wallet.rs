@@ -26,7 +26,11 @@ pub(super) struct Utxos {
 }
 
 pub(super) async fn utxos(line: &Line, addresses: &[Address]) -> Result<Utxos, NodeError> {
-    let entries = line.ask_utxos(METHOD, COINS_LIMIT, addresses).await?;
+    at_most(line, addresses, line.most_utxos()).await
+}
+
+pub(super) async fn at_most(line: &Line, addresses: &[Address], most: usize) -> Result<Utxos, NodeError> {
+    let entries = line.ask_utxos(METHOD, COINS_LIMIT, addresses, most).await?;
     // Decoding a large wallet would hold up the other tasks of this thread.
     let decoded = spawn_blocking(move || decode(entries)).await;
     decoded.ok().flatten().ok_or(NodeError::Incomplete { method: METHOD, field: "whole UTXO" })

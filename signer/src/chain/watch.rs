@@ -242,7 +242,7 @@ impl Watch {
             Err(error) => return Err(error.into()),
         };
         self.unknown_since = None;
-        let Advance { removed, added, seen, joined } = advance;
+        let Advance { removed, added, seen, joined, reserve_spends } = advance;
         let (Some(last), blocks) = (joined.last().copied(), joined.len()) else {
             // Only removed blocks mean that the node's last block is before our cursor.
             if !removed.is_empty() {
@@ -260,7 +260,15 @@ impl Watch {
         let virtual_daa =
             if is_last || !self.coins.are_known() { health.virtual_daa } else { last.daa_score };
         let after = self.place.unwrap_or(last);
-        (self.witness)(Witnessed::Blocks { after, removed: removed.clone(), joined, transactions: seen });
+        for (block, spend) in reserve_spends {
+            (self.witness.tell)(Witnessed::ReserveSpent { block, spend });
+        }
+        (self.witness.tell)(Witnessed::Blocks {
+            after,
+            removed: removed.clone(),
+            joined,
+            transactions: seen,
+        });
         self.tell_chain(last, ChainUpdate { removed, added, ..update_at(last, virtual_daa) }).await?;
         if is_last {
             return Ok(self.caught_up(blocks));
@@ -285,6 +293,7 @@ impl Watch {
             None => *self.place.insert(accepted::place_of(line, accepted::hash(&cursor)).await?),
         };
         self.cursor_daa = Some(place.daa_score);
+        self.concern.reserve = (self.witness.reserve)();
         self.pages.next(line, place, health.virtual_daa, &self.concern).await
     }
 
@@ -369,7 +378,7 @@ impl Watch {
         (self.unknown_since, self.began_at, self.pages) = (None, Some(place.block), Pages::default());
         self.coins.forget();
         if !since_birthday {
-            (self.witness)(Witnessed::Unread { to: place });
+            (self.witness.tell)(Witnessed::Unread { to: place });
         }
         let update = ChainUpdate { restarted, gapless, since_birthday, ..update_at(place, virtual_daa) };
         self.tell_chain(place, update).await?;

@@ -1,21 +1,29 @@
-//! Passes on what the node shows and the core does not keep: the times of blocks, the amounts of spent coins, and how
-//! deposits arrived.
+//! Passes on what the node shows and the core does not keep: the times of blocks, the amounts of spent coins, how
+//! deposits arrived, and the spends from the reserve.
+
+use std::sync::Arc;
 
 use igra_core::{AcceptedTransaction, BlockId};
 use igra_group::Sompi;
-use igra_scripts::deposit::Account;
+use igra_scripts::{deposit::Account, reserve::Reserve};
 use igra_tx::Outpoint;
 
-use super::place::Place;
+use super::{place::Place, reserve::ReserveSpend};
 
 /// Hears of a part of the chain before the core does.
-pub(crate) type Witness = Box<dyn Fn(Witnessed) + Send + Sync>;
+pub(crate) struct Witness {
+    pub tell: Box<dyn Fn(Witnessed) + Send + Sync>,
+    /// The reserve of whose spends it wants to hear.
+    pub reserve: Box<dyn Fn() -> Option<Arc<Reserve>> + Send + Sync>,
+}
 
 pub(crate) enum Witnessed {
     /// What happened to the chain whose last block was `after`.
     Blocks { after: Place, removed: Vec<BlockId>, joined: Vec<Place>, transactions: Vec<Seen> },
     /// The node shows nothing up to this block, although the group may have existed.
     Unread { to: Place },
+    /// This block accepted a spend from the reserve.
+    ReserveSpent { block: Place, spend: ReserveSpend },
 }
 
 /// An accepted transaction that changed the group's coins.
@@ -36,6 +44,14 @@ pub(crate) enum Via {
     Mining,
     /// It forwards this coin from the account's deposit address.
     Account(Account, Outpoint),
+    /// All its inputs spend this pay-to-script-hash script.
+    ScriptHash([u8; 35]),
+}
+
+impl Default for Witness {
+    fn default() -> Self {
+        Self { tell: Box::new(drop), reserve: Box::new(|| None) }
+    }
 }
 
 impl Seen {

@@ -3,9 +3,10 @@
 use std::{sync::Arc, time::Duration};
 
 use futures::join;
+use igra_api::ReserveStatus;
 use igra_config::health::{
     ABLE, ALARM, BALANCE, DELAYED_UNTIL, FROZEN, GOSSIP, HISTORY, KASPA_NODE, LAG, OWNERS, POLICY,
-    POLICY_HASH, PREDECESSOR, QUARANTINE, REACHED,
+    POLICY_HASH, PREDECESSOR, QUARANTINE, REACHED, RESERVE,
 };
 use igra_core::SignedPolicyView;
 use igra_group::Group;
@@ -24,6 +25,7 @@ use crate::{
     log::in_one_line,
     memory,
     metrics::{ErrorKind, Metrics},
+    reserve::{SharedReserve, warning},
     store::{Store, StoreError},
 };
 
@@ -45,6 +47,7 @@ pub(crate) struct Checks {
     storage: Arc<Mutex<Storage>>,
     chain: HealthReader,
     gossip: GossipHandle,
+    reserve: SharedReserve,
     pub(crate) standing: Standing,
     pub(crate) policy: Concern,
     pub(crate) tokens: Concern,
@@ -63,6 +66,7 @@ impl Checks {
         gossip: GossipHandle,
         metrics: &Metrics,
         disk: Disk,
+        reserve: SharedReserve,
     ) -> Self {
         let (store, metrics) = (store.clone(), metrics.clone());
         let storage = Arc::new(Mutex::new(Storage { store, metrics, disk, last: None, running: None }));
@@ -72,6 +76,7 @@ impl Checks {
             storage,
             chain,
             gossip,
+            reserve,
             standing,
             policy,
             tokens,
@@ -128,6 +133,7 @@ impl Checks {
             let check = check.with("networkSompiPerGram", high.network_sompi_per_gram);
             checks.push(check.with("maxSompiPerGram", high.max_sompi_per_gram));
         }
+        checks.extend(self.reserve.view().map(|view| reserve(&view.status(utc_now()))));
         for (name, concern) in [("folder", &self.folder), ("certificate", &self.certificate)] {
             if let Some(verdict) = concern.get() {
                 checks.push(Check::timed(name, async { verdict }).await);
@@ -235,6 +241,17 @@ fn owners(signed: &SignedPolicyView) -> Verdict {
         }
     };
     (CheckStatus::Fail, format!("signs nothing, because {failure}"))
+}
+
+/// It never fails, because the group pays without its reserve.
+fn reserve(found: &ReserveStatus) -> Check {
+    let balance = found.funds.map(|funds| funds.balance_sompi).unwrap_or_default();
+    let (status, message) = match warning(found) {
+        Some(warning) => (CheckStatus::Warn, warning),
+        None => (CheckStatus::Pass, format!("the reserve holds {balance}")),
+    };
+    let details = serde_json::json!(found).as_object().cloned().unwrap_or_default();
+    Check { name: RESERVE, status, message, details, latency_ms: 0 }
 }
 
 fn as_in_file(concern: &Concern) -> Verdict {

@@ -9,8 +9,7 @@ use igra_core::Coordinator;
 use tokio::{sync::watch, task::spawn_blocking, time::sleep};
 
 use crate::{
-    books::{Books, Keeper, Moment, Progress, Sighting, Stretch, Via},
-    chain::{self, Place, Witness, Witnessed},
+    books::{Books, Keeper, Progress},
     disk::Disk,
     log::in_one_line,
     metrics::{ErrorKind, Metrics},
@@ -55,39 +54,6 @@ impl Bookkeeping {
             *progress = Progress { entry, through, coins: counted.map(Arc::new).or(progress.coins.take()) };
             is_news
         });
-    }
-}
-
-/// Gives the books what the edge to the node sees.
-pub(crate) fn witness(books: Arc<Books>) -> Witness {
-    let moment = |block: Place| Moment { daa_score: block.daa_score, time: block.made.0 };
-    Box::new(move |witnessed| {
-        let noted = match witnessed {
-            Witnessed::Unread { to } => books.note_unread(moment(to)),
-            Witnessed::Blocks { after, removed, joined, transactions } => {
-                let sightings = transactions.into_iter().map(|seen| Sighting {
-                    transaction: seen.transaction,
-                    block: moment(seen.block),
-                    inputs: seen.inputs,
-                    via: seen.via.map(stored),
-                });
-                let joined = joined.into_iter().map(|place| (place.block, moment(place))).collect();
-                let stretch = Stretch { after: after.daa_score, last: after.block, removed, joined };
-                books.note_blocks(&stretch, sightings.collect())
-            }
-        };
-        // The loop's next write fails as well, and ends the signer.
-        if let Err(error) = noted {
-            tracing::warn!(error = in_one_line(&error), "could not record blocks in the ledger");
-        }
-    })
-}
-
-fn stored(via: chain::Via) -> Via {
-    match via {
-        chain::Via::Direct => Via::Direct,
-        chain::Via::Mining => Via::Mining,
-        chain::Via::Account(account, coin) => Via::Account(account.0, coin),
     }
 }
 

@@ -19,7 +19,7 @@ pub(super) fn section(deposits: &[Deposit], now: UnixSeconds) -> Markup {
                             tr {
                                 th scope="row" {
                                     span.amount { (words::kas(deposit.amount)) }
-                                    @if let Some(origin) = origin(deposit.via) { small.own { (origin) } }
+                                    @if let Some(origin) = origin(deposit.via, deposit.is_from_reserve) { small.own { (origin) } }
                                 }
                                 td {
                                     (words::id(&deposit.transaction.to_string()))
@@ -38,9 +38,9 @@ pub(super) fn section(deposits: &[Deposit], now: UnixSeconds) -> Markup {
 }
 
 /// None for an ordinary transaction to the group's address.
-pub(super) fn origin(via: Option<Via>) -> Option<String> {
+pub(super) fn origin(via: Option<Via>, is_from_reserve: bool) -> Option<String> {
     match via? {
-        Via::Direct => None,
+        Via::Direct | Via::ScriptHash(_) => is_from_reserve.then(|| "from the reserve".to_owned()),
         Via::Mining => Some("mining reward".to_owned()),
         Via::Account(account, _) => Some(format!("account {account}")),
     }

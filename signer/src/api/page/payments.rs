@@ -11,6 +11,7 @@ use igra_tx::{EventKey, Script};
 use maud::{Markup, html};
 
 use super::words;
+use crate::reserve;
 
 /// In seconds. A payment that nothing stands against is not expected to take longer.
 const PATIENCE: u64 = 60;
@@ -41,11 +42,14 @@ pub(super) struct Named<'a> {
 }
 
 impl<'a> Payments<'a> {
-    pub(super) fn of(overview: &'a Overview, now: UnixSeconds) -> Self {
+    pub(super) fn of(overview: &'a Overview, reserve: Option<&reserve::View>, now: UnixSeconds) -> Self {
         let (stuck, moving) = (Vec::new(), Vec::new());
         let mut payments =
             Self { group: &overview.group, now, stuck, stuck_total: 0, moving, moving_total: 0 };
         overview.waiting.iter().for_each(|some| payments.divide(some));
+        if let Some(reserve) = reserve {
+            payments.stuck.iter_mut().for_each(|(view, explanation)| reserve.explain(view, explanation, now));
+        }
         payments.moving.extend(&overview.accepted.events);
         payments.moving_total += overview.accepted.total;
         payments

@@ -66,13 +66,13 @@ fn shown(text: &str) -> String {
     format!("{}{}", visible(&text[..end]), if end < text.len() { "…" } else { "" })
 }
 
-fn about(Located { stored, via, time }: &Located) -> Markup {
+fn about(Located { stored, via, is_from_reserve, time }: &Located) -> Markup {
     let received = stored.received();
     html! {
         p {
             @if stored.spends.is_empty() {
                 "This transaction is a deposit of " (words::kas(received))
-                @if let Some(origin) = deposits::origin(*via) { " (" (origin) ")" }
+                @if let Some(origin) = deposits::origin(*via, *is_from_reserve) { " (" (origin) ")" }
                 ". "
             } @else if stored.events.is_empty() {
                 "This transaction spends the group's funds without a payment request, and returns "

@@ -1,11 +1,13 @@
 //! The top of the page: whether the group is well, how much money it has, and what needs attention.
 
+use igra_api::ReserveStatus;
 use igra_config::text::visible;
 use igra_core::{GroupView, MemberView};
 use maud::{Markup, html};
 use strum::IntoStaticStr;
 
 use super::{budgets::Budgets, members, payments::Payments, words};
+use crate::reserve::warning;
 
 /// How the group is, all in all.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -53,7 +55,12 @@ impl Level {
 }
 
 impl Standing {
-    pub(super) fn of(group: &GroupView, payments: &Payments<'_>, budgets: &Budgets) -> Self {
+    pub(super) fn of(
+        group: &GroupView,
+        payments: &Payments<'_>,
+        budgets: &Budgets,
+        reserve: Option<&ReserveStatus>,
+    ) -> Self {
         let mut concerns: Vec<String> =
             group.members.iter().flat_map(|member| about_member(member, group)).collect();
         if let Some(successor) = group.successor.as_ref().filter(|successor| !successor.confirmed) {
@@ -80,6 +87,7 @@ impl Standing {
             let is = if full == 1 { "is" } else { "are" };
             concerns.push(format!("{} {is} nearly reached.", words::count(full, "spending limit")));
         }
+        concerns.extend(reserve.and_then(warning).map(|warning| format!("Reserve: {warning}.")));
         let pays = group.members_able() >= usize::from(group.quorum) && group.freezes().next().is_none();
         let level = match (pays, concerns.is_empty()) {
             (false, _) => Level::Down,

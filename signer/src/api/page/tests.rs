@@ -5,6 +5,7 @@ mod disk;
 mod driver;
 mod group;
 mod ledger;
+mod reserve;
 mod search;
 
 use std::{
@@ -30,6 +31,7 @@ use crate::{
     books::{Books, Via, tests::member::customers_coin},
     handle::{ApiHandle, request::Request},
     metrics::Metrics,
+    reserve::SharedReserve,
 };
 
 const READ: &str = "read-token-of-16-or-more";
@@ -49,10 +51,14 @@ async fn serve(trio: Trio, access: Access) -> Served {
 }
 
 async fn serve_with(trio: Trio, books: &Arc<Books>, access: Access) -> Served {
+    serve_all(trio, books, SharedReserve::default(), access).await
+}
+
+async fn serve_all(trio: Trio, books: &Arc<Books>, reserve: SharedReserve, access: Access) -> Served {
     let identity = Arc::new(Identity::new(&trio.group, ME).unwrap());
     let trio = Arc::new(Mutex::new(trio));
     let (handle, mut requests) = ApiHandle::new();
-    let (handle, seen) = (handle.with_books(books), trio.clone());
+    let (handle, seen) = (handle.with_books(books).with_reserve(reserve), trio.clone());
     tokio::spawn(async move {
         while let Some(request) = requests.recv().await {
             let trio = seen.lock().unwrap();

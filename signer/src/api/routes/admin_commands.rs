@@ -89,7 +89,7 @@ pub(crate) async fn obey(api: &Api, input: Input) -> Result<Json<GroupAnswer>, A
 }
 
 pub(crate) async fn group_after_order(api: &Api) -> Result<Json<GroupAnswer>, ApiError> {
-    Ok(Json(GroupAnswer::new(api.handle.with_priority(Priority::Order).group().await?, &api.identity)))
+    super::group::answer(&api.handle.with_priority(Priority::Order), &api.identity).await
 }
 
 /// Reads an order about one event: the event, which has to be known here, and the reason.

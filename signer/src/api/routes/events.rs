@@ -11,7 +11,10 @@ use igra_events::Submission;
 use igra_tx::EventKey;
 
 use super::admitted::Admitted;
-use crate::api::{Api, books::with_requests, error::ApiError};
+use crate::{
+    api::{Api, books::with_requests, error::ApiError},
+    date::utc_now,
+};
 
 const DEFAULT_PAGE: usize = 50;
 
@@ -58,7 +61,14 @@ pub async fn request(
 
 pub(crate) async fn answers(api: &Api, sessions: Vec<SessionView>) -> Vec<EventAnswer> {
     let sessions = with_requests(api, sessions).await;
-    sessions.into_iter().map(|session| EventAnswer::new(session, &api.identity)).collect()
+    let (reserve, now) = (api.handle.reserve(), utc_now());
+    let answer = |session: SessionView| {
+        let refill = reserve.as_ref().and_then(|reserve| reserve.refill(&session, now));
+        let mut answer = EventAnswer::new(session, &api.identity);
+        answer.refill = refill;
+        answer
+    };
+    sessions.into_iter().map(answer).collect()
 }
 
 /// Events in order of their keys.

@@ -3,10 +3,20 @@
 use axum::{Json, extract::State};
 use igra_api::{Capacity, GroupAnswer};
 
-use crate::api::{Api, Identity, error::ApiError};
+use crate::{
+    api::{Api, Identity, error::ApiError},
+    date::utc_now,
+    handle::ApiHandle,
+};
 
 pub async fn group(State(api): State<Api>) -> Result<Json<GroupAnswer>, ApiError> {
-    Ok(Json(GroupAnswer::new(api.handle.group().await?, &api.identity)))
+    answer(&api.handle, &api.identity).await
+}
+
+pub(super) async fn answer(handle: &ApiHandle, identity: &Identity) -> Result<Json<GroupAnswer>, ApiError> {
+    let mut answer = GroupAnswer::new(handle.group().await?, identity);
+    answer.reserve = handle.reserve().map(|reserve| Box::new(reserve.status(utc_now())));
+    Ok(Json(answer))
 }
 
 pub async fn identity(State(api): State<Api>) -> Json<Identity> {

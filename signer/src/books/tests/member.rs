@@ -96,7 +96,11 @@ impl Chain {
     }
 
     pub fn pay_home(&mut self, coin: Outpoint, sompi: u64, fee: u64) {
-        self.spend(coin, vec![output(home(), sompi)], fee, true);
+        self.pay_to(coin, home(), sompi, fee);
+    }
+
+    pub fn pay_to(&mut self, coin: Outpoint, recipient: Script, sompi: u64, fee: u64) {
+        self.spend(coin, vec![output(recipient, sompi)], fee, true);
     }
 
     pub fn spend_by_hand(&mut self, coin: Outpoint, sompi: u64, fee: u64) {

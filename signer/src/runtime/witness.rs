@@ -1,0 +1,51 @@
+//! Passes what the chain edge sees to the ledger and to the reserve's view.
+
+use std::sync::Arc;
+
+use igra_group::Network;
+
+use crate::{
+    books::{Books, Moment, Sighting, Stretch, Via},
+    chain::{self, Place, Witness, Witnessed, shows_time},
+    date::utc_now,
+    log::in_one_line,
+    reserve::SharedReserve,
+};
+
+pub(crate) fn witness(books: Arc<Books>, reserve: SharedReserve, network: Network) -> Witness {
+    let moment = |block: Place| Moment { daa_score: block.daa_score, time: block.made.0 };
+    let watched = reserve.clone();
+    let tell = move |witnessed: Witnessed| {
+        let noted = match witnessed {
+            Witnessed::ReserveSpent { block, spend } => {
+                return reserve.note_spend(spend, if shows_time(network) { block.made } else { utc_now() });
+            }
+            Witnessed::Unread { to } => books.note_unread(moment(to)),
+            Witnessed::Blocks { after, removed, joined, transactions } => {
+                let sightings = transactions.into_iter().map(|seen| Sighting {
+                    transaction: seen.transaction,
+                    block: moment(seen.block),
+                    inputs: seen.inputs,
+                    via: seen.via.map(stored),
+                });
+                let joined = joined.into_iter().map(|place| (place.block, moment(place))).collect();
+                let stretch = Stretch { after: after.daa_score, last: after.block, removed, joined };
+                books.note_blocks(&stretch, sightings.collect())
+            }
+        };
+        // The loop's next write fails as well, and ends the signer.
+        if let Err(error) = noted {
+            tracing::warn!(error = in_one_line(&error), "could not record blocks in the ledger");
+        }
+    };
+    Witness { tell: Box::new(tell), reserve: Box::new(move || watched.descriptor()) }
+}
+
+fn stored(via: chain::Via) -> Via {
+    match via {
+        chain::Via::Direct => Via::Direct,
+        chain::Via::Mining => Via::Mining,
+        chain::Via::Account(account, coin) => Via::Account(account.0, coin),
+        chain::Via::ScriptHash(script) => Via::ScriptHash(script),
+    }
+}
