@@ -22,11 +22,13 @@ use kaspa_txscript::{
         OpNumEqualVerify, OpOutputCovenantId, OpTrue, OpTxInputAmount, OpTxInputIndex, OpTxOutputAmount,
         OpTxOutputCount, OpTxOutputSpk, OpVerify,
     },
-    pay_to_script_hash_script, pay_to_script_hash_signature_script,
+    pay_to_script_hash_signature_script,
     script_builder::{ScriptBuilder, ScriptBuilderResult},
 };
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+
+use crate::p2sh;
 
 /// The part of a deposit that its forward pays as the fee: 0.01 KAS. The script allows no other amount.
 pub const FORWARD_FEE: Sompi = Sompi(1_000_000);
@@ -63,7 +65,7 @@ impl Deposits {
 
     /// The P2SH output script of the account's address.
     pub fn script(&self, account: Account) -> Script {
-        kaspa::from_script_public_key(&pay_to_script_hash_script(&self.redeem_script(account)))
+        p2sh::output_script(&self.redeem_script(account))
     }
 
     /// The transaction that forwards a UTXO of the account to the group, ready to submit. Every caller builds the same

@@ -1,7 +1,9 @@
-//! Scripts that hold a group's funds outside its own address, and the files with which members spend from them offline.
+//! Scripts that hold a group's funds outside its own address, and the files with which people spend from them offline.
 //!
-//! Every function here is pure. The reference is docs/reference/deposits.md.
+//! Every function here is pure. The references are docs/reference/deposits.md and docs/reference/reserve.md.
 #![deny(missing_docs)]
 
 pub mod deposit;
+mod p2sh;
+pub mod reserve;
 pub mod signing;

@@ -1,10 +1,12 @@
-//! A signing file: transactions that members sign one after another, on machines without a network.
+//! A signing file: transactions that the members of a multisig sign one after another, on machines without a network.
+//! They are the members of a group, or the owners of a reserve.
 //!
 //! A [`SigningFile`] is always well-formed, and each of its signatures verifies. It does not know what its scripts are
-//! for, so a command must check them before it signs, as [`crate::deposit::rescue::check`] does.
+//! for, so a command must check them before it signs, as the `check` of a rescue or of a reserve does.
 
 mod error;
 mod json;
+mod plan;
 mod spend;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -15,7 +17,9 @@ use kaspa_consensus_core::tx::Transaction;
 use secp256k1::{Message, SECP256K1, XOnlyPublicKey, schnorr};
 
 pub use error::FileError;
-pub use spend::{Input, MAX_GRAMS, Spend};
+pub(crate) use plan::Terms;
+pub use plan::{Misleading, Plan};
+pub use spend::{Input, MAX_GRAMS, Spend, Timelock};
 
 /// The most UTXOs that one file spends.
 pub const MAX_INPUTS: usize = 10_000;
@@ -70,13 +74,23 @@ impl SigningFile {
 
     /// A hash of everything but the signatures. It reveals accidental damage, and members can compare it.
     pub fn fingerprint(&self) -> Digest {
-        let bytes = borsh::to_vec(&(self.wallet.group_id(), &self.spends)).expect("a vector takes all bytes");
+        let mut bytes =
+            borsh::to_vec(&(self.wallet.group_id(), &self.spends)).expect("a vector takes all bytes");
+        let timelocks = Vec::from_iter(self.spends.iter().map(|spend| spend.timelock));
+        if timelocks.iter().any(Option::is_some) {
+            bytes.extend(borsh::to_vec(&timelocks).expect("a vector takes all bytes"));
+        }
         Digest(tagged_hash(FINGERPRINT_TAG, &bytes))
     }
 
     /// The members that have signed.
     pub fn signed_by(&self) -> impl Iterator<Item = &MemberKey> {
         self.signatures.keys()
+    }
+
+    /// How many members must sign in all.
+    pub fn needed(&self) -> usize {
+        self.spends.iter().map(|spend| spend.needed(&self.wallet)).max().expect("a file has a transaction")
     }
 
     /// How many more members must sign.
@@ -105,15 +119,11 @@ impl SigningFile {
         if self.lacks() > 0 {
             return Err(FileError::Incomplete { signed: self.signatures.len(), needed: self.needed() });
         }
-        // The script needs exactly m signatures, in the order of its keys.
+        // The script needs the signatures in the order of its keys.
         let signers = self.wallet.keys().iter().filter_map(|key| self.signatures.get(key));
-        let mut signers = Vec::from_iter(signers.take(self.needed()).map(|signatures| signatures.iter()));
+        let mut signers = Vec::from_iter(signers.map(|signatures| signatures.iter()));
         let mut next = || Vec::from_iter(signers.iter_mut().filter_map(Iterator::next).copied());
         Ok(self.spends.iter().map(|spend| spend.transaction(&self.wallet, &mut next)).collect())
-    }
-
-    fn needed(&self) -> usize {
-        usize::from(self.wallet.threshold().needed())
     }
 
     fn sighashes(&self) -> Vec<SigHash> {

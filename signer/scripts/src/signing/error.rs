@@ -71,7 +71,7 @@ pub enum FileError {
     Incomplete {
         /// The members that have signed.
         signed: usize,
-        /// m, the wallet's threshold.
+        /// The members that must sign.
         needed: usize,
     },
 }

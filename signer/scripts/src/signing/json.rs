@@ -1,4 +1,4 @@
-//! Reads and writes signing files. `releases/signing-file-1.json` freezes the format.
+//! Reads and writes signing files. `releases/signing-file-1*.json` freeze the format.
 
 use std::collections::BTreeMap;
 
@@ -6,7 +6,7 @@ use igra_group::{Digest, MemberKey, Network, SignatureScheme, Sompi, Wallet};
 use igra_tx::{Outpoint, Script, Signature};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
-use super::{FileError, Input, SigningFile, Spend};
+use super::{FileError, Input, SigningFile, Spend, Timelock};
 
 const FORMAT: u32 = 1;
 
@@ -35,6 +35,8 @@ struct StoredSpend {
     inputs: Vec<StoredInput>,
     to: String,
     amount_sompi: Sompi,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    timelock: Option<Timelock>,
 }
 
 #[derive(Deserialize, Serialize)]
@@ -108,6 +110,7 @@ impl StoredSpend {
             inputs: spend.inputs.iter().cloned().map(stored).collect(),
             to: spend.to.to_address(network).expect("a signing file pays only addresses"),
             amount_sompi: spend.amount,
+            timelock: spend.timelock,
         }
     }
 
@@ -119,7 +122,12 @@ impl StoredSpend {
             branch,
         };
         let to = Script::of_address(network, &self.to)?;
-        Ok(Spend { inputs: self.inputs.into_iter().map(input).collect(), to, amount: self.amount_sompi })
+        Ok(Spend {
+            inputs: self.inputs.into_iter().map(input).collect(),
+            to,
+            amount: self.amount_sompi,
+            timelock: self.timelock,
+        })
     }
 }
 

@@ -1,21 +1,19 @@
 //! One transaction of a signing file, with its mass and the hashes that members sign.
 
+use std::ops::RangeInclusive;
+
 use borsh::BorshSerialize;
 use igra_group::{Sompi, Wallet};
 use igra_tx::{ALL_MONEY, Outpoint, SMALLEST_PAYMENT, Script, SigHash, Signature, kaspa};
 use kaspa_consensus_core::{
-    hashing::{
-        sighash::{SigHashReusedValuesUnsync, calc_schnorr_signature_hash},
-        sighash_type::SIG_HASH_ALL,
-    },
-    mass::MassCalculator,
     subnets::SUBNETWORK_ID_NATIVE,
-    tx::{PopulatedTransaction, Transaction, TransactionInput, TransactionOutput, UtxoEntry},
+    tx::{Transaction, TransactionInput, TransactionOutput, UtxoEntry},
 };
-use kaspa_txscript::{
-    opcodes::codes::{OpData65, OpFalse, OpTrue},
-    pay_to_script_hash_script, pay_to_script_hash_signature_script,
-};
+use kaspa_txscript::pay_to_script_hash_script;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::p2sh;
 
 /// The largest mass of one transaction: a fifth of a block.
 pub const MAX_GRAMS: u64 = 100_000;
@@ -31,6 +29,22 @@ pub struct Spend {
     pub to: Script,
     /// The amount of the output.
     pub amount: Sompi,
+    /// The timelock of the inputs' branch, if it has one.
+    // The fingerprint covers timelocks separately, and only in files that have any.
+    #[borsh(skip)]
+    pub timelock: Option<Timelock>,
+}
+
+/// Lets fewer keys spend a UTXO once it has reached an age.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[schemars(rename = "RecoveryTimelock")]
+#[non_exhaustive]
+pub struct Timelock {
+    /// The number of keys that must sign.
+    pub threshold: u8,
+    /// The age, in DAA scores.
+    pub after_daa: u64,
 }
 
 /// A P2SH UTXO whose script has a branch with the wallet's multisig.
@@ -47,18 +61,24 @@ pub struct Input {
     pub branch: bool,
 }
 
+impl Timelock {
+    /// Kaspa reads only the low 32 bits of a relative timelock, so a longer one would end early.
+    pub(crate) const AGES_DAA: RangeInclusive<u64> = 1..=u32::MAX as u64;
+
+    /// The reserve or the signing file that gets the timelock checks its values.
+    pub fn new(threshold: u8, after_daa: u64) -> Self {
+        Self { threshold, after_daa }
+    }
+
+    fn fits(self, wallet: &Wallet) -> bool {
+        (1..wallet.threshold().needed()).contains(&self.threshold) && Self::AGES_DAA.contains(&self.after_daa)
+    }
+}
+
 impl Input {
     /// The output script of the UTXO.
     pub fn script(&self) -> Script {
-        kaspa::from_script_public_key(&pay_to_script_hash_script(&self.redeem_script))
-    }
-
-    fn signature_script(&self, signatures: &[Signature]) -> Vec<u8> {
-        let push = |signature: &Signature| [&[OpData65][..], &signature.0, &[SIG_HASH_ALL.to_u8()]].concat();
-        let mut pushes = Vec::from_iter(signatures.iter().flat_map(push));
-        pushes.push(if self.branch { OpTrue } else { OpFalse });
-        pay_to_script_hash_signature_script(self.redeem_script.clone(), pushes)
-            .expect("the length of a script is checked before it is pushed")
+        p2sh::output_script(&self.redeem_script)
     }
 }
 
@@ -80,18 +100,20 @@ impl Spend {
 
     /// The mass for which a Kaspa node charges before it relays the signed transaction.
     pub(crate) fn grams(&self, wallet: &Wallet) -> u64 {
-        let params = kaspa::params(wallet.network());
-        let masses = MassCalculator::new_with_consensus_params(&params)
-            .calc_non_contextual_masses(&self.blank(wallet));
-        masses.normalized_max(&params.block_mass_limits.cofactors())
+        p2sh::grams(wallet.network(), &self.blank(wallet))
     }
 
     /// The transaction with zeros in place of the signatures. It has the id and the size of the signed one.
     pub(crate) fn blank(&self, wallet: &Wallet) -> Transaction {
-        self.transaction(wallet, || vec![Signature([0; 64]); usize::from(wallet.threshold().needed())])
+        self.transaction(wallet, || vec![p2sh::BLANK_SIGNATURE; self.needed(wallet)])
     }
 
-    /// `signatures` is called once for each input.
+    /// The exact number of signatures in each input.
+    pub(super) fn needed(&self, wallet: &Wallet) -> usize {
+        usize::from(self.timelock.map_or(wallet.threshold().needed(), |timelock| timelock.threshold))
+    }
+
+    /// `signatures` is called once for each input, and returns at least as many as are needed.
     pub(super) fn transaction(
         &self,
         wallet: &Wallet,
@@ -99,9 +121,14 @@ impl Spend {
     ) -> Transaction {
         // Signatures cover this count, so it must suffice whichever members sign.
         let sig_ops = wallet.threshold().members();
+        let sequence = self.timelock.map_or(kaspa::SEQUENCE, |timelock| timelock.after_daa);
         let input = |input: &Input| {
-            let script = input.signature_script(&signatures());
-            TransactionInput::new(kaspa::outpoint(input.outpoint), script, kaspa::SEQUENCE, sig_ops)
+            let script = p2sh::signature_script(
+                &signatures()[..self.needed(wallet)],
+                input.branch,
+                &input.redeem_script,
+            );
+            TransactionInput::new(kaspa::outpoint(input.outpoint), script, sequence, sig_ops)
         };
         let inputs = self.inputs.iter().map(input).collect();
         let outputs = vec![TransactionOutput::new(self.amount.0, kaspa::script_public_key(&self.to))];
@@ -112,11 +139,7 @@ impl Spend {
         let entry = |input: &Input| {
             UtxoEntry::new(input.amount.0, pay_to_script_hash_script(&input.redeem_script), 0, false, None)
         };
-        let (blank, reused) = (self.blank(wallet), SigHashReusedValuesUnsync::new());
-        let populated = PopulatedTransaction::new(&blank, self.inputs.iter().map(entry).collect());
-        let hash =
-            |at| SigHash(calc_schnorr_signature_hash(&populated, at, SIG_HASH_ALL, &reused).as_bytes());
-        (0..self.inputs.len()).map(hash).collect()
+        p2sh::sighashes(&self.blank(wallet), self.inputs.iter().map(entry).collect())
     }
 
     /// The first reason for which the transaction cannot be sent.
@@ -127,6 +150,8 @@ impl Spend {
             Some("leaves nothing for the fee")
         } else if !self.to.is_standard() {
             Some("does not pay an address")
+        } else if self.timelock.is_some_and(|timelock| !timelock.fits(wallet)) {
+            Some("has an impossible timelock")
         } else if self.inputs.iter().any(|input| input.redeem_script.len() > MAX_SCRIPT_BYTES)
             || self.grams(wallet) > MAX_GRAMS
         {

@@ -1,9 +1,10 @@
-//! Tests the deposit script and its rescue on Kaspa's script engine.
+//! Tests the deposit script, its rescue and the reserve on Kaspa's script engine.
 
 mod attempts;
 mod crediting;
 mod frozen;
 mod rescue;
+mod reserve;
 mod rules;
 
 use igra_group::Sompi;
@@ -18,15 +19,20 @@ use secp256k1::{Keypair, Message, SECP256K1};
 
 use crate::attempts::{Attempt, public_key};
 
-/// Runs the script of each input within its budget, as consensus does.
 fn run(transaction: &Transaction, utxos: Vec<UtxoEntry>) -> Result<(), String> {
+    run_each(transaction, utxos).into_iter().collect()
+}
+
+/// Runs the script of each input within its budget, as consensus does.
+fn run_each(transaction: &Transaction, utxos: Vec<UtxoEntry>) -> Vec<Result<(), String>> {
     let transaction = PopulatedTransaction::new(transaction, utxos);
     let (cache, reused) = (Cache::new(0), SigHashReusedValuesUnsync::new());
     let covenants = CovenantsContext::from_tx(&transaction).unwrap();
     let context = EngineCtx::new(&cache).with_reused(&reused).with_covenants_ctx(&covenants);
+    let mut results = Vec::new();
     for (at, (input, utxo)) in transaction.populated_inputs().enumerate() {
         let (flags, budget) = (EngineFlags::default(), input.compute_commit.allowed_script_units());
-        TxScriptEngine::from_transaction_input_with_script_units_limit(
+        let result = TxScriptEngine::from_transaction_input_with_script_units_limit(
             &transaction,
             input,
             at,
@@ -35,10 +41,10 @@ fn run(transaction: &Transaction, utxos: Vec<UtxoEntry>) -> Result<(), String> {
             flags,
             budget,
         )
-        .execute()
-        .map_err(|error| error.to_string())?;
+        .execute();
+        results.push(result.map_err(|error| error.to_string()));
     }
-    Ok(())
+    results
 }
 
 fn run_attempt(attempt: &Attempt) -> Result<(), String> {

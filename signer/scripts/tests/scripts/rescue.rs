@@ -12,7 +12,7 @@ use igra_scripts::{
         Account, MINIMUM,
         rescue::{self, Plan, RescueError},
     },
-    signing::{FileError, MAX_INPUTS, SigningFile, Spend},
+    signing::{FileError, MAX_INPUTS, Misleading, SigningFile, Spend},
 };
 use igra_tx::{FeeRate, Script, Signature};
 
@@ -122,8 +122,14 @@ fn a_doctored_file_is_not_a_rescue() {
     let own_funds = refusal(|spends| spends[1].inputs[1].redeem_script = members().wallet.redeem_script());
     assert_eq!(own_funds, RescueError::NotADeposit(2));
     assert_eq!(refusal(|spends| spends[0].inputs[0].branch = true), RescueError::NotADeposit(1));
-    assert_eq!(refusal(|spends| spends[1].inputs[1].amount = MINIMUM), RescueError::Combined(2));
-    assert_eq!(refusal(|spends| spends[1].to = elsewhere()), RescueError::OtherDestination(2));
+    assert_eq!(
+        refusal(|spends| spends[1].inputs[1].amount = MINIMUM),
+        RescueError::from(Misleading::Combined(2))
+    );
+    assert_eq!(
+        refusal(|spends| spends[1].to = elsewhere()),
+        RescueError::from(Misleading::OtherDestination(2))
+    );
 }
 
 #[test]

@@ -1,0 +1,169 @@
+//! Tests takes and recoveries, and that an offline owner can trust their signing files.
+
+use igra_group::{Network, Sompi};
+use igra_scripts::{
+    deposit::rescue::{self, RescueError},
+    reserve::{Recovery, Reserve, TakeError, Withdrawal},
+    signing::{FileError, Misleading, SigningFile, Spend},
+};
+use igra_tx::{FeeRate, Script, kaspa};
+
+use super::{
+    DESCRIPTOR, NOW,
+    attempts::{COIN, KAS, REFILL_KEY, changed, elsewhere, example, key, public, signer},
+    coins, lowest_rate,
+};
+use crate::{run, run_file, sign, utxo};
+
+const TAKE: &str = include_str!("../../../../../releases/signing-file-1-take.json");
+const RECOVERY: &str = include_str!("../../../../../releases/signing-file-1-recovery.json");
+const RESCUE: &str = include_str!("../../../../../releases/signing-file-1.json");
+
+#[test]
+fn any_two_owners_take_everything_from_both_addresses() {
+    let reserve = changed(&example(3), |it| it.owners.reverse());
+    let mut utxos = coins(reserve.script(), &[vec![COIN; 2], vec![KAS / 10; 60]].concat());
+    utxos.iter_mut().step_by(2).for_each(|utxo| utxo.script = reserve.cold_script().clone());
+    let plan = reserve.take(&utxos, NOW, &destination(), FeeRate::new(1));
+    assert_eq!(plan.spends.iter().map(|spend| spend.total().0).sum::<u64>(), 2 * COIN + 6 * KAS);
+    assert_eq!([plan.spends[0].fee().0, plan.spends[1].fee().0], [381_400, 419_600]);
+
+    for owners in [vec![1, 2], vec![3, 1], vec![2, 3, 1]] {
+        let file = signed(&reserve, plan.spends.clone(), &owners);
+
+        assert_eq!((reserve.check(&file), run_file(&file)), (Ok(Withdrawal::Take), Ok(())));
+    }
+}
+
+#[test]
+fn a_take_reports_dust_and_young_mining_rewards() {
+    let reserve = example(3);
+    let mut utxos = coins(reserve.cold_script(), &[COIN, COIN, 1000]);
+    (utxos[0].coinbase, utxos[0].daa_score) = (true, NOW);
+
+    let plan = reserve.take(&utxos, NOW, &destination(), lowest_rate());
+
+    assert_eq!(
+        (plan.spends.len(), plan.too_small[0].amount, &plan.immature[..]),
+        (1, Sompi(1000), &utxos[..1])
+    );
+}
+
+#[test]
+fn one_owner_recovers_only_the_old_utxos_of_the_cold_address() {
+    let reserve = changed(&example(3), |it| it.network = Network::Mainnet);
+    let mut utxos = coins(reserve.cold_script(), &[COIN; 3]);
+    (utxos[0].daa_score, utxos[1].daa_score, utxos[2].script) =
+        (NOW - 130, NOW - 129, reserve.script().clone());
+    let plan = reserve.recover(&utxos, NOW, &destination(), lowest_rate()).unwrap();
+    assert_eq!((plan.spends.len(), plan.spends[0].fee().0, &plan.immature[..]), (1, 374_800, &utxos[1..2]));
+
+    for owners in [vec![3], vec![2, 1]] {
+        let file = signed(&reserve, plan.spends.clone(), &owners);
+
+        assert_eq!((reserve.check(&file), run_file(&file)), (Ok(Withdrawal::Recovery), Ok(())));
+    }
+}
+
+#[test]
+fn a_reserve_without_a_recovery_plans_none() {
+    let reserve = changed(&example(3), |it| it.recovery = None);
+
+    assert_eq!(reserve.recover(&[], NOW, &destination(), lowest_rate()), Err(TakeError::NoRecovery));
+}
+
+#[test]
+fn the_frozen_files_can_be_completed_and_sent() {
+    let (mut take, recovery) = (parse(TAKE), parse(RECOVERY));
+    assert_eq!([take.to_json(), recovery.to_json()], [TAKE, RECOVERY]);
+    assert_eq!(
+        take.sign(public(REFILL_KEY), signer(REFILL_KEY)),
+        Err(FileError::NotAMember(public(REFILL_KEY)))
+    );
+    assert_eq!(take.transactions(), Err(FileError::Incomplete { signed: 1, needed: 2 }));
+
+    sign(&mut take, &key(3));
+
+    assert_eq!((frozen().check(&take), run_file(&take)), (Ok(Withdrawal::Take), Ok(())));
+    assert_eq!((frozen().check(&recovery), run_file(&recovery)), (Ok(Withdrawal::Recovery), Ok(())));
+}
+
+#[test]
+fn a_changed_timelock_is_refused() {
+    let refusal =
+        |from: &str, to: &str| SigningFile::parse(RECOVERY.replace(from, to).as_bytes()).unwrap_err();
+
+    assert!(matches!(refusal(": 130", ": 131"), FileError::Damaged { .. }));
+    assert!(matches!(refusal(": 130", ": 4294967296"), FileError::Transaction { .. }));
+    assert!(matches!(refusal(r#""threshold": 1"#, r#""threshold": 0"#), FileError::Transaction { .. }));
+}
+
+#[test]
+fn a_file_for_something_else_is_refused_even_if_it_has_the_same_keys() {
+    assert_eq!(example(4).check(&parse(TAKE)), Err(TakeError::OtherOwners));
+    assert_eq!(changed(&frozen(), |it| it.window_daa += 1).check(&parse(TAKE)), Err(TakeError::Foreign(2)));
+    assert_eq!(
+        changed(&frozen(), |it| it.recovery = None).check(&parse(RECOVERY)),
+        Err(TakeError::Foreign(1))
+    );
+    assert_eq!(frozen().check(&parse(RESCUE)), Err(TakeError::Foreign(1)));
+    assert_eq!(rescue::check(&parse(TAKE)), Err(RescueError::NotADeposit(1)));
+}
+
+#[test]
+fn a_doctored_file_is_refused_before_it_is_signed() {
+    let refusal = |text: &str, change: fn(&mut [Spend])| frozen().check(&doctored(text, change)).unwrap_err();
+
+    assert_eq!(refusal(TAKE, |it| it[1].inputs[0].branch = false), TakeError::Foreign(2));
+    assert_eq!(refusal(TAKE, |it| it[1].timelock = Some(Recovery::new(1, 130))), TakeError::Foreign(2));
+    assert_eq!(refusal(RECOVERY, |it| it[0].timelock = Some(Recovery::new(1, 129))), TakeError::Foreign(1));
+    assert_eq!(
+        refusal(TAKE, |it| it[1].to = destination()),
+        TakeError::from(Misleading::OtherDestination(2))
+    );
+    assert_eq!(
+        refusal(TAKE, |it| it[2].inputs[0].amount = Sompi(COIN)),
+        TakeError::from(Misleading::Combined(3))
+    );
+    let rescue = doctored(RESCUE, |it| it[0].timelock = Some(Recovery::new(1, 130)));
+    assert_eq!(rescue::check(&rescue), Err(RescueError::NotADeposit(1)));
+}
+
+#[test]
+fn signatures_for_an_understated_amount_cannot_spend_the_real_utxo() {
+    let reserve = example(3);
+    let plan = reserve.take(&coins(reserve.cold_script(), &[KAS]), NOW, &destination(), lowest_rate());
+
+    let transactions = signed(&reserve, plan.spends, &[1, 2]).transactions().unwrap();
+
+    let passes = |amount| run(&transactions[0], vec![utxo(reserve.cold_script(), Sompi(amount))]).is_ok();
+    assert_eq!([KAS, COIN].map(passes), [true, false]);
+}
+
+fn doctored(text: &str, change: fn(&mut [Spend])) -> SigningFile {
+    let mut spends = parse(text).spends().to_vec();
+    change(&mut spends);
+    signed(&frozen(), spends, &[])
+}
+
+/// The file travels to each owner as text.
+fn signed(reserve: &Reserve, spends: Vec<Spend>, owners: &[u8]) -> SigningFile {
+    let mut file = SigningFile::new(reserve.owners().clone(), spends).unwrap();
+    for &owner in owners {
+        file = parse(&file.to_json());
+        sign(&mut file, &key(owner));
+    }
+    file
+}
+
+fn parse(text: &str) -> SigningFile {
+    SigningFile::parse(text.as_bytes()).unwrap()
+}
+
+fn frozen() -> Reserve {
+    Reserve::parse(DESCRIPTOR.as_bytes()).unwrap()
+}
+
+fn destination() -> Script {
+    kaspa::from_script_public_key(&elsewhere())
+}
