@@ -7,6 +7,7 @@ pub mod listener;
 pub mod messages;
 pub mod owners;
 pub mod records;
+pub mod reserve;
 pub mod signing;
 pub mod sources;
 pub mod talk;

@@ -5,6 +5,7 @@ use std::sync::LazyLock;
 use igra_group::Sompi;
 use igra_scripts::{
     deposit::rescue,
+    reserve::Reserve,
     signing::{FileError, SigningFile, Spend},
 };
 use igra_tx::{Outpoint, Script};
@@ -14,12 +15,25 @@ use super::bounds::Target;
 
 pub const TARGETS: [Target; 1] = [("signing_file", signing_file)];
 
-static SIGNED: LazyLock<SigningFile> = LazyLock::new(|| {
-    SigningFile::parse(include_bytes!("../corpus/signing_file/rescue"))
-        .expect("the corpus has a signing file")
+/// Everything that the signatures of a transaction cover: its UTXOs, their timelock, and its output.
+type Terms = (Vec<(Outpoint, Sompi, Script)>, Option<u64>, Script, Sompi);
+
+static SIGNED: LazyLock<Vec<Terms>> = LazyLock::new(|| {
+    let files: [&[u8]; 3] = [
+        include_bytes!("../corpus/signing_file/rescue"),
+        include_bytes!("../corpus/signing_file/take"),
+        include_bytes!("../corpus/signing_file/recovery"),
+    ];
+    let files = files.map(|bytes| SigningFile::parse(bytes).expect("the corpus has signing files"));
+    files.iter().flat_map(SigningFile::spends).map(terms).collect()
 });
 
-/// A signing file. Only the transactions of the file in the corpus have been signed.
+static RESERVE: LazyLock<Reserve> = LazyLock::new(|| {
+    Reserve::parse(include_bytes!("../corpus/reserve_descriptor/two_of_three"))
+        .expect("the corpus has a descriptor")
+});
+
+/// A signing file. Only the transactions of the files in the corpus have been signed.
 pub fn signing_file(bytes: &[u8]) {
     let Some(file) = parse_with_any_fingerprint(bytes) else { return };
     assert_eq!(
@@ -31,9 +45,13 @@ pub fn signing_file(bytes: &[u8]) {
     if let Ok(attributions) = rescue::check(&file) {
         assert_eq!(attributions.len(), file.spends().len());
     }
+    if RESERVE.check(&file).is_ok() {
+        let mut inputs = file.spends().iter().flat_map(|spend| &spend.inputs);
+        assert!(inputs.all(|input| [RESERVE.script(), RESERVE.cold_script()].contains(&&input.script())));
+        assert!(file.spends().iter().all(|spend| spend.to == file.spends()[0].to));
+    }
     if file.signed_by().next().is_some() {
-        let signed = Vec::from_iter(SIGNED.spends().iter().map(terms));
-        assert!(file.spends().iter().all(|spend| signed.contains(&terms(spend))));
+        assert!(file.spends().iter().all(|spend| SIGNED.contains(&terms(spend))));
     }
 }
 
@@ -49,8 +67,7 @@ fn parse_with_any_fingerprint(bytes: &[u8]) -> Option<SigningFile> {
     }
 }
 
-/// Everything that the signatures of a transaction cover.
-fn terms(spend: &Spend) -> (Vec<(Outpoint, Sompi, Script)>, Script, Sompi) {
+fn terms(spend: &Spend) -> Terms {
     let inputs = spend.inputs.iter().map(|input| (input.outpoint, input.amount, input.script()));
-    (inputs.collect(), spend.to.clone(), spend.amount)
+    (inputs.collect(), spend.timelock.map(|timelock| timelock.after_daa), spend.to.clone(), spend.amount)
 }

@@ -3,7 +3,7 @@
 use std::{fs, path::Path};
 
 use igra_core::Family;
-use igra_fuzz::{CORE_TARGETS, bounds::Target, owners, signing, sources, talk, tx};
+use igra_fuzz::{CORE_TARGETS, bounds::Target, owners, reserve, signing, sources, talk, tx};
 
 #[test]
 fn invariant_16_every_input_that_is_kept_for_a_target_of_the_core_passes() {
@@ -28,6 +28,11 @@ fn every_policy_and_ruling_that_is_kept_passes() {
 #[test]
 fn every_signing_file_that_is_kept_passes() {
     replay_all(&signing::TARGETS);
+}
+
+#[test]
+fn every_descriptor_and_share_that_is_kept_passes() {
+    replay_all(&reserve::TARGETS);
 }
 
 /// Stores keep such files. So this one must stay valid, and must never be written anew.
