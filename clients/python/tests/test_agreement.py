@@ -74,6 +74,7 @@ class AgreementTest(GroupTest):
             "other fields": page(40, deposit(20, time=1, memo="x", extra=1), deposit(30, origin="predecessor")),
             "other amount": page(40, deposit(20, amountSompi="6"), deposit(30, amountSompi=None)),
             "no account": page(40, deposit(20, **UNKNOWN), deposit(30, via="direct", account=None)),
+            "invented refill": page(40, deposit(20, reserve=True, origin="reserve"), two),
             "hidden deposit": page(40, two),
             "later cursor": page(9_000, one, two),
             "skipped deposits": page(9_000),
@@ -92,6 +93,17 @@ class AgreementTest(GroupTest):
                 self.assertEqual(
                     (read.cursor, read.more, read.balance_sompi, read.through), (cursor(40), False, 10, 40)
                 )
+
+    def test_a_refill_is_marked_if_enough_members_mark_it_and_never_passes_for_new_funds(self) -> None:
+        direct = deposit(20, via="direct", account=None, depositOutpoint=None)
+        refill, unknown = {**direct, "reserve": True, "origin": "reserve"}, deposit(20, **UNKNOWN)
+        for copies, expected in [
+            ((direct, unknown, refill, refill), (True, "reserve", "direct")),
+            ((direct, unknown, unknown, refill), (False, None, "unknown")),
+        ]:
+            (item,) = self.first_page(self.client(), *(page(40, it) for it in copies)).items
+
+            self.assertEqual((item.reserve, item.origin, item.via), expected)
 
     def test_a_false_identity_does_not_stall_the_feed(self) -> None:
         for group, name in [("00" * 32, "alpha"), (GROUP.id, "beta"), (GROUP.id, "a\nb")]:

@@ -96,7 +96,7 @@ function agreedPart(poll: Poll<Claim>, feed: AgreedFeed, query: Query, isPatient
 /** The items at one place. Their amounts add up only if they are taken together. */
 function agreedTransaction(poll: Poll<Claim>, versions: Vote<Item[]>[]) {
   const unknown = ([vote]: Vote<Item[]>[]) => vote?.value.filter((item) => item.amountSompi === null).length ?? 0;
-  const sets = poll.agreeing(versions, (of) => of.map((it) => [it.key, it.kind, it.amountSompi, it.event, it.origin]));
+  const sets = poll.agreeing(versions, (of) => of.map((it) => [identityOf(it), it.amountSompi]));
   const [same = []] = sets.sort((one, other) => unknown(one) - unknown(other));
   return same[0]?.value.map((first, at) => agreedItem(poll, first, select(same, (items) => items[at] as Item)));
 }
@@ -109,8 +109,13 @@ function sharedItems(poll: Poll<Claim>, versions: Vote<Item[]>[]) {
   return shared.map(([identity, first]) => agreedItem(poll, first, select(indexed, (of) => of.get(identity) as Item)));
 }
 
-function identityOf({ key, kind, event, origin }: Item): string {
-  return JSON.stringify([key, kind, event, origin]);
+function identityOf(item: Item): string {
+  return JSON.stringify([item.key, item.kind, item.event, fixedOrigin(item)]);
+}
+
+/** An honest member may not know that a deposit came from the reserve. */
+function fixedOrigin({ origin }: Item): string | null {
+  return origin === "reserve" ? null : origin;
 }
 
 /** A member derives this item from the other amounts, so a member that lacks one of them may add or omit it. */
@@ -120,16 +125,19 @@ function isRemainder({ kind, via }: Item): boolean {
 
 /** An honest member may lack these fields, or have another time. A field without agreement is left unknown. */
 function agreedItem(poll: Poll<Claim>, first: Item, copies: Vote<Item>[]): { item: Item; isComplete: boolean } {
-  const { key, kind, daaScore, transaction, event, origin } = first;
-  const json: Json = { key, kind, daaScore, transaction, event, origin };
+  const { key, kind, daaScore, transaction, event } = first;
+  const reserve = poll.one(copies, (it) => it.reserve || null);
+  const origin = reserve && kind === "deposit" ? "reserve" : fixedOrigin(first);
+  const json: Json = { key, kind, daaScore, transaction, event, origin, reserve };
   const isKnown = first.amountSompi !== null && copies.every(({ value }) => value.amountSompi === first.amountSompi);
   json.amountSompi = isKnown ? String(first.amountSompi) : null;
   for (const field of ["source", "id", "recipient", "memo"] as const) json[field] = poll.one(copies, (it) => it[field]);
-  const arrival = poll.one(copies, (it) => (it.via === "unknown" ? null : [it.via, it.account, it.depositOutpoint]));
+  const alike = copies.filter(({ value }) => value.reserve === Boolean(reserve));
+  const arrival = poll.one(alike, (it) => (it.via === "unknown" ? null : [it.via, it.account, it.depositOutpoint]));
   [json.via, json.account, json.depositOutpoint] = arrival ?? [null, null, null];
   json.time = poll.reached(copies, (it) => it.time);
   const item = readItem(json);
-  const same = copies.filter(({ value }) => value.time === item.time && value.recipient === item.recipient);
+  const same = alike.filter(({ value }) => value.time === item.time && value.recipient === item.recipient);
   return { item, isComplete: poll.isEnough(same) && item.via !== "unknown" && item.amountSompi !== null };
 }
 

@@ -95,10 +95,10 @@ async function attributeDeposits(feed: Feed<Page>, items: Item[], query: Query):
   const call = { path, read, query: isFinal ? { ...query, gaps: "true" } : query };
   const ask = async (member: string) => {
     const page = await members.one(member, call, deadline);
-    for (const { key, via, account, depositOutpoint } of page.items) {
+    for (const { key, via, account, depositOutpoint, origin, reserve } of page.items) {
       const item = unknown.get(key);
       if (item && via !== "unknown") {
-        Object.assign(item, readItem({ ...item.json, via, account, depositOutpoint }));
+        Object.assign(item, readItem({ ...item.json, via, account, depositOutpoint, ...(reserve && { origin, reserve }) }));
         unknown.delete(key);
       }
     }

@@ -48,6 +48,8 @@ export interface Item {
   via: string | null;
   account: number | null;
   depositOutpoint: string | null;
+  /** Whether the funds came from the group's reserve or went to it. They are neither income nor an expense. */
+  reserve: boolean;
   /** The item in the API's form, in which amounts are strings. */
   json: Json;
 }
@@ -125,6 +127,7 @@ export function readItem(given: Json): Item {
     via: optional(text, json, "via"),
     account: optional(integer, json, "account"),
     depositOutpoint: optional(text, json, "depositOutpoint"),
+    reserve: json.reserve === true,
     json,
   };
 }

@@ -32,6 +32,7 @@ test("no lie changes or stalls the feed", async (t) => {
     "other fields": page(40, [deposit(20, { time: 1, memo: "x", extra: 1 }), deposit(30, { origin: "predecessor" })]),
     "other amount": page(40, [deposit(20, { amountSompi: "6" }), deposit(30, { amountSompi: null })]),
     "no account": page(40, [deposit(20, UNKNOWN), deposit(30, { via: "direct", account: null })]),
+    "invented refill": page(40, [deposit(20, { reserve: true, origin: "reserve" }), two]),
     "hidden deposit": page(40, [two]),
     "later cursor": page(9_000, [one, two]),
     "skipped deposits": page(9_000),
@@ -48,6 +49,19 @@ test("no lie changes or stalls the feed", async (t) => {
     assert.deepEqual(known, [one, two], name);
     assert.deepEqual(rest, { cursor: cursor(40), more: false, balanceSompi: 10n, through: 40 }, name);
   }
+});
+
+test("a refill is marked if enough members mark it, and never passes for new funds", async (t) => {
+  const { firstPage, client } = await start(t);
+  const direct = deposit(20, { via: "direct", account: null, depositOutpoint: null });
+  const [refill, unknown] = [{ ...direct, reserve: true, origin: "reserve" }, deposit(20, UNKNOWN)];
+  const marks = async (...copies: Json[]) => {
+    const { items } = await firstPage(client(), copies.map((it) => page(40, [it])));
+    return items.flatMap((it) => [it.reserve, it.origin, it.via]);
+  };
+
+  assert.deepEqual(await marks(direct, unknown, refill, refill), [true, "reserve", "direct"]);
+  assert.deepEqual(await marks(direct, unknown, unknown, refill), [false, null, "unknown"]);
 });
 
 test("a false identity does not stall the feed", async (t) => {

@@ -111,6 +111,7 @@ TOTALS = """
 SELECT (SELECT coalesce(sum(sompi), 0) FROM ledger WHERE book = 'customers') AS customers,
     (SELECT coalesce(sum(sompi), 0) FROM withdrawals WHERE state = 'open') AS withdrawing,
     (SELECT coalesce(sum(sompi), 0) FROM ledger WHERE book = 'house') AS house,
+    (SELECT coalesce(sum(sompi), 0) FROM ledger WHERE book = 'reserve') AS reserve,
     (SELECT coalesce(sum(sompi), 0) FROM ledger WHERE book = 'review') AS review,
     (SELECT count(*) FROM to_review) AS toReview,
     balance AS feed, through
@@ -130,9 +131,12 @@ log = logging.getLogger("exchange")
 
 
 class Entry(NamedTuple):
-    """A change of one book. `house` has the exchange's own funds, and `review` whatever a person must explain."""
+    """A change of one book. `house` has the exchange's own funds, and `review` whatever a person must explain.
 
-    book: Literal["customers", "house", "review"]
+    `reserve` has the refills minus the returned surpluses. These change the wallet's balance, but nobody's claim.
+    """
+
+    book: Literal["customers", "house", "reserve", "review"]
     sompi: int
     account: int | None = None
 
@@ -318,7 +322,7 @@ class Exchange:
     def check(self) -> dict[str, Any]:
         """`difference` is 0 if the books add up to the feed's balance, and None while that balance is unknown."""
         totals = dict(self._row(TOTALS))
-        total = sum(totals[part] for part in ("customers", "withdrawing", "house", "review"))
+        total = sum(totals[part] for part in ("customers", "withdrawing", "house", "reserve", "review"))
         return {**totals, "total": total, "difference": None if totals["feed"] is None else total - totals["feed"]}
 
     def send_withdrawals(self) -> None:
@@ -405,6 +409,8 @@ class Exchange:
         sompi = item.amount_sompi
         if sompi is None or item.kind not in KINDS:
             return Entry("review", 0)
+        if item.reserve:
+            return Entry("reserve", KINDS[item.kind] * sompi)
         if item.kind != "deposit":
             return Entry("house" if item.kind in ("fee", "void") else "review", -sompi)
         if item.origin is not None:

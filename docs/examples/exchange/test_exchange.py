@@ -150,6 +150,17 @@ class ExchangeTest(TestCase):
         totals = self.exchange.check()
         self.assertEqual([totals["house"], totals["review"], totals["toReview"]], [2 * KAS, 6 * KAS, 8])
 
+    def test_transfers_with_the_reserve_change_no_claim_and_pause_nothing(self) -> None:
+        surplus = item("paid", "surplus", 8, event="e", reserve=True)
+        refill = deposit("refill", 3, via="direct", account=None, origin="reserve", reserve=True)
+
+        self.book(5, surplus, refill)
+
+        totals = self.exchange.check()
+        self.assertEqual([totals["reserve"], totals["house"], totals["toReview"]], [-5 * KAS, 0, 0])
+        self.assertEqual(self.withdraw(10), "open")
+        self.has("alice", 0, withdrawing=10)
+
     def test_a_pending_deposit_cannot_be_withdrawn_and_ends_when_it_is_undone_or_final(self) -> None:
         lost, kept, stale = deposit("lost", 1), deposit("kept", 2), deposit("stale", 4)
         self.exchange.show([Notice("settled", stale)])

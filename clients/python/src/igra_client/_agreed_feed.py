@@ -103,11 +103,11 @@ class AgreedFeed:
 
 def _agreed_transaction(poll: Poll[_Claim], versions: list[tuple[str, list[Item]]]) -> tuple[list[Item], bool] | None:
     """The items at one place, and whether they are complete. Their amounts add up only if they are taken together."""
-    amounts = [(name, [(it.key, it.kind, it.amount_sompi, it.event, it.origin) for it in of]) for name, of in versions]
+    amounts = [(name, [(_identity(it), it.amount_sompi) for it in of]) for name, of in versions]
     agreed = poll.agreed(amounts)
     if not agreed:
         return None
-    best = min(agreed, key=lambda rows: sum(sompi is None for _, _, sompi, _, _ in rows))
+    best = min(agreed, key=lambda rows: sum(sompi is None for _, sompi in rows))
     same = [version for version, (_, rows) in zip(versions, amounts, strict=True) if rows == best]
     merged = [_agreed_item(poll, [(name, items[at]) for name, items in same]) for at in range(len(best))]
     return [item for item, _ in merged], all(is_complete for _, is_complete in merged)
@@ -126,7 +126,12 @@ def _shared_items(poll: Poll[_Claim], versions: list[tuple[str, list[Item]]]) ->
 
 
 def _identity(item: Item) -> tuple[str | None, ...]:
-    return item.key, item.kind, item.event, item.origin
+    return item.key, item.kind, item.event, _fixed_origin(item)
+
+
+def _fixed_origin(item: Item) -> str | None:
+    """An honest member may not know that a deposit came from the reserve."""
+    return None if item.origin == "reserve" else item.origin
 
 
 def _is_remainder(item: Item) -> bool:
@@ -137,16 +142,19 @@ def _is_remainder(item: Item) -> bool:
 def _agreed_item(poll: Poll[_Claim], copies: list[tuple[str, Item]]) -> tuple[Item, bool]:
     """An honest member may lack these fields, or have another time. A field without agreement is left unknown."""
     first = copies[0][1]
-    json: Json = {name: first.json.get(name) for name in ("key", "kind", "daaScore", "transaction", "event", "origin")}
+    json: Json = {name: first.json.get(name) for name in ("key", "kind", "daaScore", "transaction", "event")}
+    json["reserve"] = poll.one([(name, it.reserve or None) for name, it in copies])
+    json["origin"] = "reserve" if json["reserve"] and first.kind == "deposit" else _fixed_origin(first)
     is_known = first.amount_sompi is not None and all(it.amount_sompi == first.amount_sompi for _, it in copies)
     json["amountSompi"] = str(first.amount_sompi) if is_known else None
     for field in ("source", "id", "recipient", "memo"):
         json[field] = poll.one([(name, it.json.get(field)) for name, it in copies])
-    arrivals = [(name, (it.via, it.account, it.deposit_outpoint)) for name, it in copies if it.via != "unknown"]
+    alike = [(name, it) for name, it in copies if it.reserve == bool(json["reserve"])]
+    arrivals = [(name, (it.via, it.account, it.deposit_outpoint)) for name, it in alike if it.via != "unknown"]
     json["via"], json["account"], json["depositOutpoint"] = poll.one(arrivals) or (None, None, None)
     json["time"] = poll.reached([(name, it.time) for name, it in copies])
     item = read_item(json)
-    same = [(name, it) for name, it in copies if (it.time, it.recipient) == (item.time, item.recipient)]
+    same = [(name, it) for name, it in alike if (it.time, it.recipient) == (item.time, item.recipient)]
     return item, poll.is_enough(same) and item.via != "unknown" and item.amount_sompi is not None
 
 

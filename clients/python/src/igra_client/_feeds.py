@@ -110,7 +110,8 @@ class Feed(Generic[P]):
             for other in page.items:
                 if other.key in unknown and other.via != "unknown":
                     at = unknown.pop(other.key)
-                    arrival = {name: other.json.get(name) for name in ("via", "account", "depositOutpoint")}
+                    names = ("via", "account", "depositOutpoint", *(("origin", "reserve") if other.reserve else ()))
+                    arrival = {name: other.json.get(name) for name in names}
                     items[at] = read_item({**items[at].json, **arrival})
             if not page.more and unknown.keys() - {other.key for other in page.items}:
                 raise Failure("this member has not reached the deposit yet")

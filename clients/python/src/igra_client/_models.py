@@ -63,6 +63,11 @@ class Item:
     json: Json = field(repr=False, compare=False)
     """The item in the API's form, in which amounts are strings."""
 
+    @property
+    def reserve(self) -> bool:
+        """Whether the funds came from the group's reserve or went to it. They are neither income nor an expense."""
+        return self.json.get("reserve") is True
+
 
 @dataclass(frozen=True)
 class FeedPage:

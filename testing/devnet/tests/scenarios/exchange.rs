@@ -217,7 +217,7 @@ impl Scenario {
         let (owed, stray) = (self.balances.iter().sum::<u64>(), STRAY.0 - FORWARD_FEE.0);
         let books: Value = site.step("Check the ledger").await.parse().unwrap();
         let expected = json!({
-            "customers": owed, "withdrawing": 0, "house": wallet - owed - stray, "review": stray, "toReview": 1,
+            "customers": owed, "withdrawing": 0, "house": wallet - owed - stray, "reserve": 0, "review": stray, "toReview": 1,
             "feed": wallet, "through": books["through"], "total": wallet, "difference": 0,
         });
         assert_eq!(books, expected);
