@@ -975,3 +975,142 @@ tests:
           far beyond that number are not noticed.
         runbook: docs/runbook.md#the-forwarder-is-running-out-of-accounts
   - {alertname: IgraAccountsRunningOut, eval_time: 35m, exp_alerts: []}
+
+# An ordinary refill after one minute, and one that the group did not need after ten.
+- interval: 1m
+  input_series:
+  - {series: 'igra_reserve_last_spend_timestamp_seconds{namespace="shop", group="till", kind="refill"}', values: 0 60+0x80}
+  - {series: 'igra_reserve_last_spend_timestamp_seconds{namespace="shop", group="till", kind="unneeded_refill"}', values: 0+0x9 600+0x70}
+  alert_rule_test:
+  - {alertname: IgraReserveUnexpectedSpend, eval_time: 5m, exp_alerts: []}
+  - {alertname: IgraReserveUnexpectedSpend, eval_time: 75m, exp_alerts: []}
+  - alertname: IgraReserveUnexpectedSpend
+    eval_time: 11m
+    exp_alerts:
+    - exp_labels: {namespace: shop, group: till, kind: unneeded_refill, severity: critical}
+      exp_annotations:
+        summary: The reserve of group till was spent unexpectedly
+        description: >-
+          The chain shows a spend of the reserve of shop/till that its refill job would not make: unneeded_refill. If no
+          owner made it, a key is stolen.
+        runbook: docs/runbook.md#the-reserve-was-spent-unexpectedly
+
+# A refill during a freeze.
+- interval: 1m
+  input_series:
+  - {series: 'igra_reserve_last_spend_timestamp_seconds{namespace="shop", group="till", kind="frozen_refill"}', values: 0+0x9 600+0x70}
+  alert_rule_test:
+  - {alertname: IgraReserveRefillWhileFrozen, eval_time: 5m, exp_alerts: []}
+  - {alertname: IgraReserveRefillWhileFrozen, eval_time: 75m, exp_alerts: []}
+  - alertname: IgraReserveRefillWhileFrozen
+    eval_time: 11m
+    exp_alerts:
+    - exp_labels: {namespace: shop, group: till, severity: critical}
+      exp_annotations:
+        summary: The frozen group till was refilled
+        description: >-
+          Funds left the reserve of shop/till during a freeze, in which the refill job pauses. If no owner did that,
+          lock the reserve now.
+        runbook: docs/runbook.md#the-reserve-was-spent-unexpectedly
+
+# Dust reaches the cold address. Then the owners lock the reserve, and take it.
+- interval: 1m
+  input_series:
+  - {series: 'igra_reserve_cold_balance_sompi{namespace="shop", group="till"}', values: 20000000+0x9 5e11+0x9 0+0x9}
+  alert_rule_test:
+  - {alertname: IgraReserveLocked, eval_time: 5m, exp_alerts: []}
+  - {alertname: IgraReserveLocked, eval_time: 25m, exp_alerts: []}
+  - alertname: IgraReserveLocked
+    eval_time: 11m
+    exp_alerts:
+    - exp_labels: {namespace: shop, group: till, severity: warning}
+      exp_annotations:
+        summary: Funds of the reserve of group till are locked
+        description: >-
+          The cold address of shop/till holds funds. They cannot refill the group until the owners take them.
+        runbook: docs/runbook.md#the-reserve-is-locked
+
+# A recovery opens in a week and ten minutes.
+- interval: 1m
+  input_series:
+  - {series: 'igra_reserve_recovery_timestamp_seconds{namespace="shop", group="till"}', values: 605400+0x20}
+  alert_rule_test:
+  - {alertname: IgraReserveRecoveryNear, eval_time: 9m, exp_alerts: []}
+  - alertname: IgraReserveRecoveryNear
+    eval_time: 11m
+    exp_alerts:
+    - exp_labels: {namespace: shop, group: till, severity: critical}
+      exp_annotations:
+        summary: Fewer owners can soon take the reserve of group till
+        description: >-
+          Locked funds of shop/till open to recovery within a week, or are open already.
+        runbook: docs/runbook.md#the-reserve-is-locked
+
+# A refill covers the shortfall at first. Later it does not, and then a payment can never be covered.
+- interval: 1m
+  input_series:
+  - {series: 'igra_reserve_shortfall_sompi{namespace="shop", group="till"}', values: 50+0x24 0+0x20}
+  - {series: 'igra_reserve_available_sompi{namespace="shop", group="till"}', values: 60+0x19 0+0x25}
+  - {series: 'igra_reserve_uncovered_payments{namespace="shop", group="till"}', values: 0+0x24 1+0x9 0+0x10}
+  alert_rule_test:
+  - {alertname: IgraReserveShareInsufficient, eval_time: 29m, exp_alerts: []}
+  - {alertname: IgraReserveShareInsufficient, eval_time: 36m, exp_alerts: []}
+  - alertname: IgraReserveShareInsufficient
+    eval_time: 31m
+    exp_alerts:
+    - exp_labels: {namespace: shop, group: till, severity: warning}
+      exp_annotations:
+        summary: The reserve of group till cannot cover its payments
+        description: >-
+          Waiting payments of shop/till need more than the reserve can release now.
+        runbook: docs/runbook.md#the-reserve-does-not-refill-the-group
+
+# The refill job disappears.
+- interval: 1m
+  input_series:
+  - {series: 'up{namespace="shop", group="till", job="igra-reserve"}', values: 1+0x14 stale}
+  alert_rule_test:
+  - {alertname: IgraRefillJobDown, eval_time: 20m, exp_alerts: []}
+  - alertname: IgraRefillJobDown
+    eval_time: 26m
+    exp_alerts:
+    - exp_labels: {namespace: shop, group: till, severity: warning}
+      exp_annotations:
+        summary: The refill job of group till is down
+        description: >-
+          No refill job of shop/till responds. The group gets no refills, and keeps any surplus.
+        runbook: docs/runbook.md#the-reserve-does-not-refill-the-group
+
+# The job pauses for a halt. Then its surplus request is denied.
+- interval: 1m
+  input_series:
+  - {series: 'igra_refill_trouble{namespace="shop", group="till", kind="stopped"}', values: 1+0x14 0+0x20}
+  - {series: 'igra_refill_trouble{namespace="shop", group="till", kind="surplus"}', values: 0+0x14 1+0x20}
+  alert_rule_test:
+  - {alertname: IgraRefillJobFailing, eval_time: 14m, exp_alerts: []}
+  - alertname: IgraRefillJobFailing
+    eval_time: 26m
+    exp_alerts:
+    - exp_labels: {namespace: shop, group: till, severity: warning}
+      exp_annotations:
+        summary: The refill job of group till is failing
+        description: >-
+          The refill job of shop/till cannot refill the group or return its surplus. Its log names the cause.
+        runbook: docs/runbook.md#the-reserve-does-not-refill-the-group
+
+# One signer loses sight of the reserve, and then the other.
+- interval: 1m
+  input_series:
+  - {series: 'igra_reserve_stale{namespace="shop", group="till", member="alpha"}', values: 1+0x35}
+  - {series: 'igra_reserve_stale{namespace="shop", group="till", member="beta"}', values: 0+0x14 1+0x20}
+  alert_rule_test:
+  - {alertname: IgraReserveUnwatched, eval_time: 14m, exp_alerts: []}
+  - alertname: IgraReserveUnwatched
+    eval_time: 26m
+    exp_alerts:
+    - exp_labels: {namespace: shop, group: till, severity: warning}
+      exp_annotations:
+        summary: No signer of group till can read its reserve
+        description: >-
+          The signers of shop/till would not notice a theft from the reserve.
+        runbook: docs/runbook.md#a-kaspa-node-is-down-or-not-synced

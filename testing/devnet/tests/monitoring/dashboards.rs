@@ -13,10 +13,11 @@ use crate::{
 };
 
 /// Series that do not exist while all is well, and why. Queries for them must still be valid.
-const WITHOUT_DATA: [(&str, &str); 3] = [
+const WITHOUT_DATA: [(&str, &str); 4] = [
     ("ALERTS{", "no alert fires"),
     ("igra_memory_limit_bytes", "a process outside of a container may have no limit"),
     ("igra_operator_errors_total", "no operator runs here"),
+    ("igra_reserve_", "this group has no reserve"),
 ];
 
 #[derive(Deserialize)]
