@@ -7,6 +7,7 @@ pub mod lists;
 pub mod lookup;
 pub mod manifest;
 pub mod payer;
+pub mod refills;
 pub mod request;
 pub mod rules;
 

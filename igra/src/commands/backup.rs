@@ -75,6 +75,11 @@ struct Attempt {
 
 impl BackUp {
     pub async fn run(self) -> Result<()> {
+        (self.files.urls.allowed().s3())
+            .exactly("to", [self.to.clone()])
+            .at_least("keep", Some(self.keep.get() as u64))
+            .at_least_as_long("every", self.every.map(Into::into).unwrap_or_default())
+            .enforce()?;
         if self.schedule.is_wanted() {
             let (cluster, group) = self.target.group(self.group.given()).await?;
             return self.schedule.set_up(&cluster, &group, (&self.to, self.keep), self.output).await;

@@ -1,5 +1,6 @@
 //! `igra init`: makes a group, from an empty namespace to signers that are ready.
 
+mod companions;
 mod finish;
 mod objects;
 mod owners;
@@ -151,6 +152,7 @@ impl Init {
                     old.group.namespace().unwrap_or_default()
                 ));
             }
+            old.reserve_warning().into_iter().for_each(|warning| progress.warn(warning));
             self.old = Some(Box::new(old));
         }
         let is_alone = owners.as_ref().is_some_and(|owners| owners.threshold < 2);
@@ -253,6 +255,9 @@ impl Init {
         };
         let Some(policy) = policy else { return Ok(()) };
         self.give_policy(&cluster, &policy, &progress).await?;
+        if let Some(old) = &self.succeeds {
+            companions::copy_secrets(&cluster, old, &group, &progress).await?;
+        }
         create_as_applied(&cluster.groups(), &group).await?;
         progress.done(format!("group {}", self.name));
         for missing in members.iter().filter(|member| member.keys == KeysAre::Missing) {

@@ -6,6 +6,7 @@
 
 mod checks;
 mod propose;
+mod reserve;
 
 use std::{
     collections::BTreeMap,
@@ -119,10 +120,11 @@ impl Move {
             ),
             None => format!("Back up {to} now, and set its spec.backup: see igra backup --help."),
         };
+        let old_reserve = reserve::left_behind(&before);
         match self.output {
             Output::Json => println!(
                 "{}",
-                json!({"from": from, "to": to, "address": address, "leftSompi": left.map(|left| left.0.to_string())})
+                json!({"from": from, "to": to, "address": address, "leftSompi": left.map(|left| left.0.to_string()), "oldReserve": old_reserve})
             ),
             Output::Text => println!(
                 "
@@ -134,6 +136,9 @@ Next:
 - {backup}
 - Keep {from} running as long as anyone may pay to its address. It forwards those deposits to {to}."
             ),
+        }
+        if let Some(address) = old_reserve.filter(|_| self.output == Output::Text) {
+            println!("{}", reserve::steps(&address, from, to));
         }
         Ok(())
     }

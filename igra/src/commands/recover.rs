@@ -2,6 +2,7 @@
 //!
 //! Each step looks at what is there, so the command can be run again after any interruption.
 
+mod companions;
 mod keys;
 mod plan;
 mod requests;
@@ -170,8 +171,15 @@ Next:
                 if spec.backup.is_none() {
                     println!("- Schedule backups again: see igra backup --help.");
                 }
-                if spec.backup.is_some() || spec.relayer.is_some() || spec.forwarder.is_some() {
-                    println!("- Create the Secrets that the group's backup, relayer or forwarder needs, with new API tokens.");
+                if let Some(step) = companions::secrets_to_create(&plan.group) {
+                    println!("- {step}");
+                }
+                if let Some(job) = &spec.reserve {
+                    println!(
+                        "- Put the refill key into the Secret {}, as refill.key. Until then, an owner can run \
+                         `igra reserve refill`.",
+                        job.key_secret_ref.name
+                    );
                 }
                 println!("- Resend open requests with the same ids.");
                 if has_new_tokens {

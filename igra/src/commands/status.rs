@@ -1,6 +1,7 @@
 //! `igra status`: shows a group as a person wants to see it.
 
 mod direct;
+mod reserve;
 
 use anyhow::Result;
 use clap::Args;
@@ -110,6 +111,7 @@ impl Inside {
             .map(|it| json!({"name": it.name, "up": it.up, "version": it.version, "trouble": it.trouble}))
             .collect();
         all["signedPolicy"] = json!(seen.signed_policy);
+        all["reserve"] = json!(seen.reserve);
         all["stops"] = json!(seen.stops);
         all["waiting"] = waiting.iter().map(event_json).collect();
     }
@@ -178,6 +180,7 @@ fn troubles_beside_members(status: &SignerGroupStatus) -> Vec<String> {
         (ConditionType::BackupReady, "the backup is not ready"),
         (ConditionType::RelayerReady, "the relayer is not ready"),
         (ConditionType::ForwarderReady, "the forwarder is not ready"),
+        (ConditionType::ReserveReady, "the refill job is not ready"),
         (ConditionType::ServicesInherited, "a Service is not inherited"),
     ];
     let line = |(kind, trouble): (ConditionType, &str)| {
@@ -192,6 +195,9 @@ fn print_money(Inside { seen, .. }: &Inside) {
     match spendable == balance {
         true => println!("money    {balance}"),
         false => println!("money    {balance}, of which {spendable} can be spent now"),
+    }
+    if let Some(status) = &seen.reserve {
+        reserve::print(status);
     }
 }
 

@@ -15,7 +15,8 @@ use crate::{
 };
 
 /// The fields of a SignerGroup that are about its own wallet, or about this moment.
-const NOT_INHERITED: [&str; 5] = ["scriptOrder", "expectedAddress", "restartRevision", "suspend", "paused"];
+const NOT_INHERITED: [&str; 6] =
+    ["scriptOrder", "expectedAddress", "reserve", "restartRevision", "suspend", "paused"];
 /// The settings that a member of the same name keeps. The others name a key, a claim or a port.
 const OF_A_MEMBER: [&str; 3] = ["kaspaNode", "resources", "pod"];
 
@@ -56,7 +57,18 @@ impl Predecessor {
         let mut spec = self.policy.spec.clone();
         (spec.successor, spec.signed) = (None, None);
         spec.restrictions.lifted.clear();
+        // Its script can refill only the old address.
+        spec.restrictions.reserve = None;
         GroupPolicy::new(name, spec)
+    }
+
+    pub fn reserve_warning(&self) -> Option<String> {
+        let addresses = json!(Vec::from_iter(self.policy.spec.restrictions.reserve.as_ref()?.addresses()));
+        Some(format!(
+            "the new group does not inherit the reserve, which can refill only the old address. Create its own \
+             with `igra reserve new`, and add `formerAddresses: {addresses}` to that block of its policy: see \
+             docs/guides/replace-a-member.md#if-the-group-has-a-reserve"
+        ))
     }
 
     /// The old specification, with the wallet of the new one, and with its nodes and its `gossip` if it has any.

@@ -10,6 +10,7 @@ use igra_group::{Group, Sompi};
 use igra_keys::Backup;
 use kube::ResourceExt;
 
+use super::reserve;
 use crate::{
     connect::{ClusterGroup, group_view},
     keys::secret_name,
@@ -114,6 +115,9 @@ pub async fn warnings(groups: (&ClusterGroup, &ClusterGroup), old: &[GroupAnswer
             vec![format!("the two policies cannot be compared: {problem}")]
         }
     };
+    if let Some(rule) = &before.restrictions.reserve {
+        warnings.extend(reserve::warnings(rule, after.restrictions.reserve.as_ref()));
+    }
     let timelock = |spec| signed_policy(spec)?.ok()?.owners().delay.map(|delay| delay.seconds());
     if timelock(&after) < timelock(&before) {
         warnings.push("the new group's owners have a shorter timelock, or none".to_owned());

@@ -77,6 +77,9 @@ fn merge(items: &mut [FeedItem], theirs: Vec<FeedItem>) {
     let mut theirs = BTreeMap::from_iter(theirs.into_iter().map(|item| (item.key.clone(), item)));
     for item in items {
         let Some(other) = theirs.remove(&item.key) else { continue };
+        if other.reserve && (lacks_request(item) || lacks_via(item)) {
+            (item.reserve, item.origin) = (true, other.origin);
+        }
         if lacks_request(item) {
             (item.source, item.id, item.memo) = (other.source, other.id, other.memo);
         }
@@ -132,6 +135,16 @@ mod tests {
             merge(&mut items, vec![theirs.clone()]);
             assert_eq!(marks(items[0].clone()), shown);
         }
+    }
+
+    #[test]
+    fn another_member_shows_that_a_deposit_of_unknown_origin_is_a_refill() {
+        let refill = item("deposit", json!({"via": "direct", "origin": "reserve", "reserve": true}));
+        let mut items = [item("deposit", json!({"via": "unknown"}))];
+
+        merge(&mut items, vec![refill.clone()]);
+
+        assert_eq!(items, [refill]);
     }
 
     fn item(kind: &str, fields: Value) -> FeedItem {

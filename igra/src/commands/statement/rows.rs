@@ -6,7 +6,7 @@ use igra_group::Sompi;
 /// The name of each column, and its width in characters. Scripts read columns by position, so a new one goes last.
 pub const COLUMNS: [(&str, u8); 14] = [
     ("time", 24),
-    ("kind", 12),
+    ("kind", 14),
     ("in", 24),
     ("out", 24),
     ("balance", 24),
@@ -32,17 +32,12 @@ pub enum Cell {
 }
 
 pub fn of_item(item: &FeedItem, balance: Option<Sompi>) -> Row {
-    // The predecessor's statement has this money as a deposit already, and as a transfer out.
-    let (kind, memo) = if is_inherited(item) {
-        (Kind::Transfer, Some("from the predecessor"))
-    } else {
-        (item.kind, item.memo.as_deref())
-    };
+    let memo = if is_inherited(item) { Some("from the predecessor") } else { item.memo.as_deref() };
     let moved = item.amount_sompi.map(|moved| moved.0);
     let (came, left) = if item.kind == Kind::Deposit { (moved, None) } else { (None, moved) };
     [
         Cell::Time(item.time.0),
-        Cell::Text(<&str>::from(kind).to_owned()),
+        Cell::Text(kind(item).to_owned()),
         amount(came),
         amount(left),
         amount(balance),
@@ -77,6 +72,17 @@ pub fn is_inherited(item: &FeedItem) -> bool {
 /// Whether the member does not know how a deposit arrived.
 pub fn lacks_via(item: &FeedItem) -> bool {
     item.kind == Kind::Deposit && item.via.as_ref().is_none_or(|via| *via == FeedVia::Unknown)
+}
+
+/// Funds that only change their address are neither income nor an expense, so they are no `deposit` or `paid`.
+fn kind(item: &FeedItem) -> &'static str {
+    match item.kind {
+        Kind::Deposit if item.reserve => "from_reserve",
+        Kind::Paid if item.reserve => "to_reserve",
+        // The predecessor's statement has this money as a deposit already, and as a transfer out.
+        _ if is_inherited(item) => Kind::Transfer.into(),
+        kind => kind.into(),
+    }
 }
 
 fn amount(amount: Option<Sompi>) -> Cell {

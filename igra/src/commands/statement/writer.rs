@@ -34,7 +34,11 @@ pub struct Totals {
     deposits: u128,
     /// The part of the deposits that the predecessor has moved here.
     inherited: u128,
+    /// The part of the deposits that came from the reserve.
+    from_reserve: u128,
     payments: u128,
+    /// The part of the payments that went to the reserve.
+    to_reserve: u128,
     fees: u128,
     transfers: u128,
 }
@@ -63,6 +67,10 @@ impl Totals {
             other => bail!("this version of igra does not know items of the kind {other:?}"),
         } += u128::from(amount.0);
         self.inherited += if is_inherited(item) { u128::from(amount.0) } else { 0 };
+        if item.reserve {
+            let sum = if item.kind == Kind::Deposit { &mut self.from_reserve } else { &mut self.to_reserve };
+            *sum += u128::from(amount.0);
+        }
         self.items += 1;
         if let Some(balance) = &mut self.balance {
             let after = if item.kind == Kind::Deposit {
@@ -116,11 +124,14 @@ impl<W: Write + Send> Writer<W> {
         let warnings = match self.body {
             Body::Csv => Vec::new(),
             Body::Json { .. } => {
-                let Totals { deposits, inherited, payments, fees, transfers, .. } = totals;
+                let Totals {
+                    deposits, inherited, payments, fees, transfers, from_reserve, to_reserve, ..
+                } = totals;
                 let fields = json!({
                     "depositsSompi": deposits.to_string(), "paymentsSompi": payments.to_string(),
                     "feesSompi": fees.to_string(), "transfersSompi": transfers.to_string(),
                     "inheritedSompi": inherited.to_string(),
+                    "fromReserveSompi": from_reserve.to_string(), "toReserveSompi": to_reserve.to_string(),
                     "closingSompi": closing.map(|balance| balance.0.to_string()),
                 });
                 writeln!(self.out, "\n],{}}}", inside(&fields))?;
@@ -169,6 +180,7 @@ fn inside(object: &Value) -> String {
 
 #[cfg(test)]
 mod tests {
+    use igra_api::Amount;
     use igra_core::UnixSeconds;
     use igra_tx::TransactionId;
 
@@ -186,6 +198,29 @@ mod tests {
         ] {
             assert_eq!(kinds_of_rows(&gaps, &items), expected);
         }
+    }
+
+    #[test]
+    fn transfers_with_the_reserve_have_their_own_kinds_and_totals() {
+        let (mut totals, mut kinds) =
+            (Totals { balance: Some(Sompi::ZERO), ..Totals::default() }, Vec::new());
+        for (kind, reserve, sompi) in [
+            (Kind::Deposit, true, 8),
+            (Kind::Deposit, false, 4),
+            (Kind::Paid, true, 2),
+            (Kind::Paid, false, 1),
+        ] {
+            let (transaction, amount) = (TransactionId::from_bytes([2; 32]), Some(Amount(Sompi(sompi))));
+            let mut item = FeedItem::new(String::new(), kind, UnixSeconds(1), 0, transaction, amount);
+            item.reserve = reserve;
+            totals.add(&item).unwrap();
+            if let [_, Cell::Text(kind), ..] = rows::of_item(&item, None) {
+                kinds.push(kind);
+            }
+        }
+
+        assert_eq!(kinds, ["from_reserve", "deposit", "to_reserve", "paid"]);
+        assert_eq!((totals.from_reserve, totals.to_reserve, totals.balance), (8, 2, Some(Sompi(9))));
     }
 
     fn kinds_of_rows(gaps: &[u64], items: &[u64]) -> String {

@@ -9,7 +9,10 @@ use igra_core::SessionState;
 use igra_group::Sompi;
 
 use super::lines::{Payment, Problem};
-use crate::{connect::first_answer, payments::payer::Payer};
+use crate::{
+    connect::first_answer,
+    payments::{payer::Payer, refills},
+};
 
 /// Roughly the fee of one payment in a full transaction, and that of the rest of a transaction, on a quiet network.
 const FEE_OF_PAYMENT: u64 = 100_000;
@@ -32,7 +35,8 @@ pub fn doubles(payments: &[Payment]) -> Vec<Problem> {
 
 /// The group's balance, and the reasons why some payments would have to wait.
 pub async fn shortages(payments: &[Payment], payer: &mut Payer) -> Result<(Sompi, Vec<String>)> {
-    let balance = first_answer(&mut payer.signers, routes::GROUP, &()).await?.balance_sompi.0;
+    let group = first_answer(&mut payer.signers, routes::GROUP, &()).await?;
+    let balance = group.balance_sompi.0;
     let budgets = first_answer(&mut payer.signers, routes::BUDGETS, &()).await?.budgets;
     let mut shortages = Vec::new();
     let needing =
@@ -40,9 +44,12 @@ pub async fn shortages(payments: &[Payment], payer: &mut Payer) -> Result<(Sompi
 
     let fees = Sompi(FEE_OF_TRANSACTION + FEE_OF_PAYMENT * needing(|needs| needs.funds).count() as u64);
     let needed = total(needing(|needs| needs.funds));
-    if needed.saturating_add(fees) > balance {
-        shortages
-            .push(format!("the list needs {needed} and about {fees} for fees, but the group has {balance}"));
+    if let Some(missing @ Sompi(1..)) = needed.saturating_add(fees).checked_sub(balance) {
+        let refill =
+            group.reserve.map(|it| format!(", and {}", refills::towards(missing, &it))).unwrap_or_default();
+        shortages.push(format!(
+            "the list needs {needed} and about {fees} for fees, but the group has {balance}{refill}"
+        ));
     }
     for volume in &payer.rules.policy.volumes {
         let mut sums: BTreeMap<Option<&String>, Sompi> = BTreeMap::new();
