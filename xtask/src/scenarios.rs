@@ -35,10 +35,11 @@ const LIFECYCLE: &str = "the lifecycle of a production group";
 const WITH_VAULT: [&str; 3] = [LIFECYCLE, COMPANIONS, "a paying group is wrapped by Vault"];
 
 /// The names of those that need an S3 server.
-const WITH_S3: [&str; 5] = [
+const WITH_S3: [&str; 6] = [
     LIFECYCLE,
     COMPANIONS,
     "a lost group is recovered",
+    "a reserve refills through a recovery and a move",
     "plain manifests and a locked bucket",
     "a million payments are saved and given back",
 ];

@@ -3,6 +3,8 @@
 //! `POST /mine {"blocks": 5}`, `POST /fund {"address": "kaspasim:…", "amountKas": "100"}`, `POST /reorg {"depth": 3}`,
 //! `GET /utxos?address=…`, `GET /transaction?id=…`, `GET /state`. Errors are `{"error": "…"}`, with status 400 for a
 //! mistake of the caller and 500 for a failure of the node.
+//!
+//! `POST /refill {"descriptor": {…}, "secretKey": "…", "amountKas": "5"}` submits a refill that the reserve may forbid.
 
 use std::{net::SocketAddr, sync::Arc};
 
@@ -15,11 +17,13 @@ use axum::{
     routing::{get, post},
 };
 use igra_group::Sompi;
+use igra_scripts::reserve::Reserve;
+use secp256k1::{Keypair, SECP256K1};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use tokio::{net::TcpListener, sync::oneshot, task::JoinHandle};
 
-use crate::Node;
+use crate::{Node, reserve::submit_unchecked_refill};
 
 /// A running control interface.
 pub struct Control {
@@ -46,6 +50,14 @@ struct Fund {
 #[serde(deny_unknown_fields)]
 struct Reorg {
     depth: usize,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+struct Refill {
+    descriptor: Reserve,
+    secret_key: String,
+    amount_kas: String,
 }
 
 #[derive(Deserialize)]
@@ -95,6 +107,7 @@ fn router(node: Arc<Node>) -> Router {
         .route("/mine", post(mine))
         .route("/fund", post(fund))
         .route("/reorg", post(reorg))
+        .route("/refill", post(refill))
         .route("/utxos", get(utxos))
         .route("/transaction", get(transaction))
         .route("/state", get(state))
@@ -118,6 +131,15 @@ async fn reorg(State(node): State<Arc<Node>>, body: Result<Json<Reorg>, JsonReje
     let Json(reorg) = body?;
     let done = node.reorg(reorg.depth, &[]).await.map_err(of_node)?;
     Ok(Json(json!(done)))
+}
+
+async fn refill(State(node): State<Arc<Node>>, body: Result<Json<Refill>, JsonRejection>) -> Outcome {
+    let Json(Refill { descriptor, secret_key, amount_kas }) = body?;
+    let amount = Sompi::from_kas(&amount_kas).map_err(|error| of_caller(error.to_string()))?;
+    let key =
+        Keypair::from_seckey_str(SECP256K1, &secret_key).map_err(|error| of_caller(error.to_string()))?;
+    let transaction = submit_unchecked_refill(&node, &descriptor, &key, amount).await.map_err(of_node)?;
+    Ok(Json(json!({ "transaction": transaction })))
 }
 
 async fn utxos(State(node): State<Arc<Node>>, Query(at): Query<AtAddress>) -> Outcome {

@@ -1,4 +1,6 @@
-//! `igra-devnet up` starts a node and three signers on this machine, and shows one event from its request to its coin.
+//! `igra-devnet up` starts a node and three signers on this machine, and shows a payment and a refill.
+
+mod refill;
 
 use std::{
     collections::BTreeMap,
@@ -16,7 +18,10 @@ use secp256k1::{Keypair, SECP256K1, rand::thread_rng};
 use serde_json::Value;
 use tokio::time::sleep;
 
-use crate::{ApiClient, Fleet, FleetOptions, Node, NodeOptions, Seen, progress::Progress, signer_binary};
+use crate::{
+    ApiClient, Fleet, FleetOptions, Node, NodeOptions, Seen, progress::Progress, reserve::TestReserve,
+    signer_binary,
+};
 
 const BLOCK_INTERVAL: Duration = Duration::from_millis(200);
 const READY_WITHIN: Duration = Duration::from_secs(60);
@@ -66,7 +71,10 @@ async fn show(
     progress: Progress,
 ) -> anyhow::Result<()> {
     let recipient = fresh_address();
-    let fleet = started.insert(Fleet::start(fleet_options(options, signer_bin, node, &recipient)).await?);
+    let fleet = started.insert(Fleet::prepare(fleet_options(options, signer_bin, node, &recipient)).await?);
+    let reserve = TestReserve::create(fleet, &refill::options())?;
+    reserve.add_to_policy(fleet)?;
+    fleet.start_signers()?;
     progress.say(format!(
         "started the three signers of a 2-of-3 group; their files are in {}",
         fleet.folder().display()
@@ -89,6 +97,7 @@ async fn show(
     if let Seen::Accepted(accepted) = node.transaction(&transaction).await? {
         progress.say(format!("transaction {transaction} was accepted by block {}", accepted.block));
     }
+    refill::show(&reserve, node, progress).await?;
     if options.keep {
         progress.say(how_to_send(fleet, &recipient));
     }

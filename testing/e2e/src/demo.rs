@@ -1,5 +1,7 @@
 //! The demo. It shows step by step how a group starts on Kubernetes and pays an event exactly once on a real Kaspa
-//! node, and how a group with owners refuses an editor and holds a large payment.
+//! node, how a reserve refills it, and how a group with owners refuses an editor and holds a large payment.
+
+mod refill;
 
 use std::path::Path;
 
@@ -65,6 +67,7 @@ async fn story(environment: Environment, keep: bool) -> Result<()> {
             refused(&stage, &large, StatusCode::UNPROCESSABLE_ENTITY),
         )
         .await?;
+    refill::show(&stage, &progress).await?;
     with_owners(&stage, &progress).await?;
 
     show(&stage, &transaction, &key).await?;

@@ -32,6 +32,7 @@ pub mod proxy;
 mod quick_start;
 pub mod recipient;
 mod recovery;
+mod reserve;
 pub mod rolling;
 pub mod runbook;
 mod s3;

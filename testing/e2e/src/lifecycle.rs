@@ -5,6 +5,7 @@
 
 mod bank;
 mod client;
+pub mod refills;
 mod verdict;
 
 use std::time::Duration;
@@ -13,7 +14,7 @@ use anyhow::{Result, ensure};
 use serde_json::{Value, json};
 
 use self::{
-    bank::{Bank, GROUP, SUCCESSOR, TIMELOCK_MINUTES},
+    bank::{Bank, GROUP, SUCCESSOR},
     client::Client,
 };
 use crate::{
@@ -38,6 +39,7 @@ const CANCELLED: [(&str, u64); 4] = [("mistake", 60), ("withdrawn", 61), ("unsen
 const STALE: (&str, u64) = ("stale", 62);
 const FUNDS_KAS: u64 = 2_000;
 const LATE_DEPOSIT_KAS: u64 = 33;
+const TIMELOCK_MINUTES: u64 = 3;
 /// A timelock that has only just begun must be able to end within this time.
 const TIMELOCK_WAIT_SECONDS: u64 = (TIMELOCK_MINUTES + 1) * 60;
 
@@ -47,7 +49,9 @@ pub async fn a_group_lives_through_everything(stage: &Stage) -> Result<String> {
     let _s3 = S3::start(&stage.environment, &shell.folder).await?;
     let members = [(GROUP, "alpha,beta,gamma,delta"), (SUCCESSOR, "alpha,beta,gamma,epsilon")];
     let _vault = transit::start(&shell, &members).await?;
-    let bank = &Bank::found(shell, node).await?;
+    let init = format!("{LOGIN}; igra init --vault vault.yaml");
+    let bank = &Bank::draft(shell, node, &format!("{TIMELOCK_MINUTES}m"), &init).await?;
+    bank.open().await?;
     let client = &Client::new(bank)?;
     let step = async |name: &str, done: Result<()>| {
         progress.step(name, async { done.and(bank.sync().await).map(|()| ((), String::new())) }).await

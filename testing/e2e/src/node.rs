@@ -4,6 +4,7 @@
 use std::{net::SocketAddr, path::Path};
 
 use anyhow::{Context, Result, bail};
+use igra_group::Sompi;
 use igra_ports::{free_port, free_port_on};
 use serde_json::{Value, json};
 use tokio::process::{Child, Command};
@@ -95,6 +96,16 @@ impl Node {
     pub async fn fund(&self, address: &str, kas: &str) -> Result<String> {
         let answer = self.post("fund", &json!({"address": address, "amountKas": kas})).await?;
         Ok(answer["transaction"].as_str().context("the node named no transaction")?.to_owned())
+    }
+
+    /// Submits a refill, whether or not the reserve allows this amount.
+    pub(crate) async fn refill(&self, descriptor: &Value, secret_key: &str, kas: &str) -> Result<()> {
+        let body = json!({"descriptor": descriptor, "secretKey": secret_key, "amountKas": kas});
+        self.post("refill", &body).await.map(drop)
+    }
+
+    pub(crate) async fn balance(&self, address: &str) -> Result<Sompi> {
+        Ok(Sompi(self.coins(address).await?.iter().map(|(_, sompi)| sompi).sum()))
     }
 
     /// Mines blocks at once.

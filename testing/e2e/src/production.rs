@@ -25,7 +25,7 @@ use crate::{
 };
 
 const GROUP: &str = "mint";
-const CONDITIONS: [&str; 4] = ["Ready", "BackupReady", "RelayerReady", "ForwarderReady"];
+const CONDITIONS: [&str; 5] = ["Ready", "KeysWrapped", "BackupReady", "RelayerReady", "ForwarderReady"];
 const PAYMENT: u64 = 5 * SOMPI_PER_KAS;
 const EXIT: u64 = 20 * SOMPI_PER_KAS;
 const DEPOSIT_KAS: &str = "500";
@@ -98,22 +98,20 @@ async fn follow_the_guide(shell: &Shell<'_>, payee: &str, origin: &Origin) -> Re
 async fn add_relayer_and_forwarder(shell: &Shell<'_>, fleet: &Fleet, origin: &Origin) -> Result<()> {
     let lives = fleet.lives().await?;
     shell.edit("production/settings.yaml", |spec| {
-        spec["forwarder"] = json!({"accounts": 100, "tokenSecretRef": {"name": "forwarder"}});
+        spec["forwarder"] = json!({"accounts": 100});
         spec["relayer"] = origin.relayer.clone();
-        for field in ["originSecretRef", "tokenSecretRef"] {
-            spec["relayer"][field] = json!({"name": "relayer"});
-        }
     })?;
     // The annotation makes the kubelet deliver the new tokens at once.
     shell
         .run(&format!(
             "igra token new forwarder --role read --group mint > api.token
-             kubectl create secret generic forwarder -n mint --from-file api.token
+             kubectl create secret generic mint--forwarder -n mint --from-file api.token
              igra token new relayer --role submit --group mint > api.token
-             kubectl create secret generic relayer -n mint --from-file api.token --from-literal ORIGIN_RPC={}
+             kubectl create secret generic mint--relayer -n mint --from-file api.token --from-literal ORIGIN_RPC={} \
+               --from-literal ALLOW=mailbox={}
              kubectl annotate pods --all -n mint tokens=companions
              kubectl apply -k production",
-            origin.url
+            origin.url, origin.relayer["mailbox"]
         ))
         .await?;
     all_pods_run(shell, fleet, &shell.stage.environment.signer_image).await?;

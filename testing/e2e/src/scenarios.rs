@@ -40,6 +40,11 @@ pub async fn test(environment: Environment, all: bool, only: Option<&str>) -> Re
     run.long("plain manifests and a locked bucket", plain::comes_back_from_a_locked_bucket(stage)).await;
     run.long("three key holders share a cluster", key_holders::each_keeps_one_key(stage)).await;
     run.long("the lifecycle of a production group", lifecycle::a_group_lives_through_everything(stage)).await;
+    run.long(
+        "a reserve refills through a recovery and a move",
+        lifecycle::refills::continue_through_everything(stage),
+    )
+    .await;
     // It is a benchmark, and takes too long for a run of all.
     if only.is_some() {
         run.long("a million payments are saved and given back", recovery::a_million_payments_stream(stage))

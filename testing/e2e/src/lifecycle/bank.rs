@@ -8,13 +8,10 @@ use igra_group::SOMPI_PER_KAS;
 use serde_json::{Value, json};
 
 use super::{CANCELLED, FUNDS_KAS};
-use crate::{
-    forward::Forward, node::Node, owners::name_owners, recipient, shell::Shell, transit::LOGIN, wait::until,
-};
+use crate::{forward::Forward, node::Node, owners::name_owners, recipient, shell::Shell, wait::until};
 
 pub const GROUP: &str = "firm";
 pub const SUCCESSOR: &str = "firm2";
-pub const TIMELOCK_MINUTES: u64 = 3;
 /// They run throughout. A payment needs all three while delta is down.
 const STEADY: [&str; 3] = ["alpha", "beta", "gamma"];
 
@@ -26,14 +23,15 @@ pub struct Bank<'a> {
 }
 
 impl<'a> Bank<'a> {
-    pub async fn found(shell: Shell<'a>, node: Node) -> Result<Self> {
+    /// Creates the keys and the folder `git`. `init` is `igra init` with the flags that say where the keys are kept.
+    pub async fn draft(shell: Shell<'a>, node: Node, timelock: &str, init: &str) -> Result<Self> {
         let bank = Self { shell, node, landlord: recipient::new_address() };
         let (shell, endpoint) = (&bank.shell, bank.node.endpoint());
-        let owners = name_owners(shell, Some(&format!("{TIMELOCK_MINUTES}m"))).await?;
+        let owners = name_owners(shell, Some(timelock)).await?;
         let card = shell
             .run(&format!(
-                "{LOGIN}; igra init firm --network simnet --threshold 3 --members alpha,beta,gamma,delta --node {endpoint} \
-                   --owners owners.yaml --storage 1Gi --no-passphrase --approver desk --vault vault.yaml >&2
+                "{init} firm --network simnet --threshold 3 --members alpha,beta,gamma,delta --node {endpoint} \
+                   --owners owners.yaml --storage 1Gi --no-passphrase --approver desk >&2
                  mkdir git; mv firm-group.yaml git/group.yaml; mv firm-policy.yaml git/policy.yaml
                  IGRA_HOME=fay igra access --name fay --config git/group.yaml | tee fay.yaml"
             ))
@@ -42,11 +40,7 @@ impl<'a> Bank<'a> {
         shell.edit("git/group.yaml", |spec| {
             spec["depths"] = json!({"coin": 100, "deposit": 100, "settled": 100, "final": 300});
             spec["api"]["tlsSecretRef"] = json!({"name": "firm-tls"});
-            spec["backup"] = json!({
-                "to": "s3://backups/igra",
-                "s3": {"credentialsSecretRef": {"name": "firm-s3"}},
-                "tokenSecretRef": {"name": "firm-backup-token"},
-            });
+            spec["backup"] = json!({"to": "s3://backups/igra"});
         })?;
         shell.edit("git/policy.yaml", |spec| {
             let fay = json!({"name": "fay", "scheme": "schnorr", "publicKey": key});
@@ -58,30 +52,34 @@ impl<'a> Bank<'a> {
             spec["above"] = json!([{"amount": "50", "approvals": 2, "approvers": ["desk", "fay"]}]);
             (spec["guardians"], spec["administrators"]) = (json!(["cy"]), json!(["fay"]));
         })?;
-        bank.sign("git/policy.yaml --config git/group.yaml").await?;
-        bank.issue_certificate().await?;
-        bank.sync().await?;
-        bank.wait_for("Valid").await?;
-        shell
+        Ok(bank)
+    }
+
+    /// Signs the policy, applies the folder and funds the group.
+    pub async fn open(&self) -> Result<()> {
+        self.sign("git/policy.yaml --config git/group.yaml").await?;
+        self.issue_certificate().await?;
+        self.sync().await?;
+        self.wait_for("Valid").await?;
+        self.shell
             .run(
                 "igra token add fay.yaml --group firm
                  igra policy confirm git/policy.yaml --group firm --yes
                  kubectl annotate pods --all -n firm tokens=fay",
             )
             .await?;
-        bank.wait_for("Ready").await?;
-        bank.node.fund(&bank.address(GROUP).await?, &FUNDS_KAS.to_string()).await?;
-        bank.create_backup_secrets().await?;
-        bank.hire_user().await?;
-        Ok(bank)
+        self.wait_for("Ready").await?;
+        self.node.fund(&self.address(GROUP).await?, &FUNDS_KAS.to_string()).await?;
+        self.create_backup_secrets().await?;
+        self.hire_user().await
     }
 
     pub async fn create_backup_secrets(&self) -> Result<()> {
         self.shell
             .run(
-                "kubectl create secret generic firm-s3 -n firm --from-env-file s3.env
-                 igra token new backup --role read --group firm > backup.token
-                 kubectl create secret generic firm-backup-token -n firm --from-file api.token=backup.token
+                "token=$(igra token new backup --role read --group firm)
+                 { cat s3.env; echo api.token=$token; echo ALLOW=to=s3://backups/igra keep=48 every=1h; } > backup.env
+                 kubectl create secret generic firm--backup -n firm --from-env-file backup.env
                  kubectl annotate pods --all -n firm --overwrite tokens=backup",
             )
             .await?;

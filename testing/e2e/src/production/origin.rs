@@ -16,7 +16,7 @@ pub struct Origin {
     pub url: String,
     /// The policy's source for this chain.
     pub source: Value,
-    /// `spec.relayer`, without its Secrets.
+    /// `spec.relayer`.
     pub relayer: Value,
     _servers: [Child; 2],
 }
