@@ -1,6 +1,7 @@
 //! Reaches the members of a group, through Kubernetes or at their URLs.
 
 pub mod admin_commands;
+pub mod allowed;
 pub mod cluster_group;
 pub mod exec;
 pub mod group_view;

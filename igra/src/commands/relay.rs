@@ -48,6 +48,7 @@ use self::{
 use crate::{
     connect::urls::CompanionUrlFlags,
     terminal::{Output, Progress, in_words},
+    web,
 };
 
 /// Members are not asked again about compared nonces, so an unconfirmed report may come only once. Its alert lasts this long.
@@ -160,7 +161,13 @@ impl Relay {
 
     async fn start(&self, reading: &Reading) -> Result<Running> {
         let Reading { mailbox, tree_hook, sender, destination, from_block, depth } = *reading;
-        let urls = self.urls.resolve();
+        let gets_credentials = |place: &&String| place.starts_with("s3://") && web::has_s3_credentials();
+        (self.urls.allowed().s3())
+            .exactly("checkpoints", self.checkpoints.iter().filter(gets_credentials).cloned())
+            .exactly("mailbox", [mailbox])
+            .at_least("depth", depth)
+            .enforce()?;
+        let urls = self.urls.resolve()?;
         ensure!(urls.are_given(), "specify each member's API with --url");
         let url =
             std::env::var("ORIGIN_RPC").context("set ORIGIN_RPC to the URL of a node of the origin chain")?;

@@ -11,7 +11,12 @@ use igra_api::{
     routes,
 };
 
-use crate::{connect::signer::Signer, keys::Credentials, payments::Wallet, terminal::Progress};
+use crate::{
+    connect::{allowed::Allowed, signer::Signer},
+    keys::Credentials,
+    payments::Wallet,
+    terminal::Progress,
+};
 
 /// So many new connections must lead to the same member before its URL gets an admin token.
 const PROBES: usize = 8;
@@ -35,12 +40,16 @@ pub struct CompanionUrlFlags {
     /// The members' TLS certificate, to accept under any host name. A ca.crt in the same directory is trusted too
     #[arg(long, value_name = "FILE", requires = "url")]
     member_cert: Option<PathBuf>,
+    /// Refuse sensitive settings that the variable ALLOW does not list. The operator passes the name of its Secret
+    #[arg(long, value_name = "SECRET")]
+    allowed_by: Option<String>,
 }
 
 #[derive(Clone, Debug)]
 pub struct MemberUrl {
     name: Option<String>,
     pub url: Url,
+    as_given: String,
 }
 
 impl UrlFlags {
@@ -60,7 +69,7 @@ impl UrlFlags {
     /// One signer for each URL, or for each member behind the only URL. Among several URLs each counts once, or a faulty
     /// member could pose as many and outvote the others.
     pub async fn signers(&self, token: &Option<Token>) -> Vec<Signer> {
-        if let [MemberUrl { name: None, url }] = &self.url[..] {
+        if let [MemberUrl { name: None, url, .. }] = &self.url[..] {
             let members = Client::members_at(url).await;
             if members.len() > 1 {
                 let signer =
@@ -149,12 +158,19 @@ impl UrlFlags {
 }
 
 impl CompanionUrlFlags {
-    pub fn resolve(&self) -> UrlFlags {
+    /// The operator passes the URLs of local members with their names. The others are `remoteUrls`, and get the token too.
+    pub fn allowed(&self) -> Allowed {
+        let remote = self.urls.url.iter().filter(|it| it.name.is_none()).map(|it| it.as_given.clone());
+        Allowed::by(self.allowed_by.clone()).exactly("remoteUrls", remote)
+    }
+
+    pub fn resolve(&self) -> Result<UrlFlags> {
+        self.allowed().enforce()?;
         let mut urls = self.urls.clone();
         for member in &mut urls.url {
             member.url = member.url.clone().sharing(self.member_cert.clone());
         }
-        urls
+        Ok(urls)
     }
 }
 
@@ -166,6 +182,7 @@ impl FromStr for MemberUrl {
         Ok(Self {
             name: named.map(|(name, _)| name.to_owned()),
             url: named.map_or(text, |(_, url)| url).parse()?,
+            as_given: text.to_owned(),
         })
     }
 }

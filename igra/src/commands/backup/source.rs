@@ -35,7 +35,7 @@ pub struct FileFlags {
     #[arg(long, value_name = "FILE", requires = "config")]
     policy: Option<PathBuf>,
     #[command(flatten)]
-    urls: CompanionUrlFlags,
+    pub urls: CompanionUrlFlags,
 }
 
 pub struct Source {
@@ -49,7 +49,7 @@ pub struct Source {
 impl FileFlags {
     /// `None` without `--config`.
     pub async fn source(&self) -> Result<Option<Source>> {
-        let urls = self.urls.resolve();
+        let urls = self.urls.resolve()?;
         let Some((config, policy)) = self.config.as_deref().zip(self.policy.as_deref()) else {
             ensure!(!urls.are_given(), "--url needs the group's manifests: add --config and --policy");
             return Ok(None);

@@ -1,0 +1,70 @@
+//! Holds a companion to the settings that its Secret allows.
+//!
+//! A companion's flags come from the SignerGroup, whose editors may have no access to Secrets. So each setting that decides
+//! where credentials go, what is deleted, or when a message is final must also be in the Secret's key `ALLOW`.
+
+use std::{env, fmt::Display, str::FromStr, time::Duration};
+
+use anyhow::{Result, bail};
+
+const ALLOW: &str = "ALLOW";
+/// The variables in which the operator passes `s3.endpoint` and `s3.roleArn`.
+const S3_SETTINGS: [(&str, &str); 2] = [("endpoint", "AWS_ENDPOINT_URL_S3"), ("roleArn", "AWS_ROLE_ARN")];
+
+/// Compares settings with a list of `FIELD=VALUE` entries, and collects those that the list does not allow.
+#[must_use = "only `enforce` refuses a setting"]
+pub struct Allowed {
+    /// `None` if the command is not a companion, and may have any setting.
+    secret: Option<String>,
+    entries: String,
+    refused: Vec<String>,
+}
+
+impl Allowed {
+    pub fn by(secret: Option<String>) -> Self {
+        Self { secret, entries: env::var(ALLOW).unwrap_or_default(), refused: Vec::new() }
+    }
+
+    pub fn exactly<T>(self, field: &str, values: impl IntoIterator<Item = T>) -> Self
+    where
+        T: Display + FromStr + PartialEq,
+    {
+        self.require(field, values, T::eq)
+    }
+
+    pub fn at_least(self, field: &str, value: Option<u64>) -> Self {
+        self.require(field, value, u64::ge)
+    }
+
+    pub fn at_least_as_long(self, field: &str, value: Duration) -> Self {
+        self.require(field, [humantime::Duration::from(value)], |value, least| **value >= **least)
+    }
+
+    pub fn s3(self) -> Self {
+        S3_SETTINGS.iter().fold(self, |all, (field, variable)| all.exactly(field, env::var(variable)))
+    }
+
+    pub fn enforce(self) -> Result<()> {
+        let Some(secret) = self.secret.filter(|_| !self.refused.is_empty()) else { return Ok(()) };
+        bail!(
+            "the Secret {secret} does not allow `{}`: correct the SignerGroup, or, if you intend these settings, add \
+             them to the Secret's key {ALLOW} and delete this pod",
+            self.refused.join(" ")
+        )
+    }
+
+    /// An entry that cannot be parsed allows nothing.
+    fn require<T: Display + FromStr>(
+        mut self,
+        field: &str,
+        values: impl IntoIterator<Item = T>,
+        satisfies: impl Fn(&T, &T) -> bool,
+    ) -> Self {
+        let parse = |entry: &str| entry.strip_prefix(field)?.strip_prefix('=')?.parse::<T>().ok();
+        let listed = Vec::from_iter(self.entries.split_whitespace().filter_map(parse));
+        let refused = values.into_iter().filter(|value| !listed.iter().any(|entry| satisfies(value, entry)));
+        // A duration is displayed as "1h 30m".
+        self.refused.extend(refused.map(|value| format!("{field}={value}").replace(' ', "")));
+        self
+    }
+}
