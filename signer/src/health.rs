@@ -13,7 +13,7 @@ use std::{
 
 use futures::future::BoxFuture;
 pub use igra_api::CheckStatus;
-use igra_config::health::KEYS;
+use igra_config::health::{KEYS, VAULT};
 use serde::Serialize;
 use serde_json::{Map, Value};
 
@@ -34,6 +34,8 @@ pub struct Heartbeat {
 pub struct Health {
     running: Arc<OnceLock<Running>>,
     keys: Concern,
+    /// Set only if Vault is configured.
+    pub(crate) vault: Concern,
 }
 
 /// The health of a signer whose loop is running.
@@ -61,7 +63,7 @@ pub struct Check {
 impl Health {
     /// The health of a signer that is still reading its store. That takes longer for a larger store.
     pub fn starting() -> Self {
-        Self { running: Arc::default(), keys: Concern::default() }
+        Self { running: Arc::default(), keys: Concern::default(), vault: Concern::default() }
     }
 
     /// Shows why a starting signer does not have its keys yet, or with `None` that it has them.
@@ -93,7 +95,11 @@ impl Health {
             };
             return vec![Check::timed(name, async { found }).await];
         };
-        (running.checks)().await
+        let mut checks = (running.checks)().await;
+        if let Some(verdict) = self.vault.get() {
+            checks.push(Check::timed(VAULT, async { verdict }).await);
+        }
+        checks
     }
 }
 

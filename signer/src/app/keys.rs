@@ -1,13 +1,14 @@
 //! Loads a starting signer's keys, and waits for as long as Vault does not unwrap them.
 
-use std::time::Duration;
+use std::{fs, path::Path, time::Duration};
 
 use igra_config::KeysConfig;
 use tokio::{task::spawn_blocking, time::sleep};
+use zeroize::Zeroizing;
 
 use crate::{
     error::RunError,
-    health::Health,
+    health::{CheckStatus, Health},
     keys::{KeyError, SigningKey, TransportKey},
     log::in_one_line,
     metrics::{ErrorKind, Metrics},
@@ -27,6 +28,7 @@ pub(super) async fn load(
         health.waits_for_keys(Some("waiting for Vault".to_owned()));
     }
     loop {
+        health.vault.set(keys.vault.as_ref().map(|_| wrapping(keys)));
         let keys = keys.clone();
         let attempt = spawn_blocking(move || load_once(&keys));
         let error = match attempt.await.map_err(|_| RunError::Ended("the key loader"))? {
@@ -42,6 +44,21 @@ pub(super) async fn load(
         sleep(pause).await;
         pause = LONGEST_PAUSE.min(pause * 2);
     }
+}
+
+/// A member gets its Vault settings before its wrapped keys, so it also starts with keys that are not wrapped.
+fn wrapping(keys: &KeysConfig) -> (CheckStatus, String) {
+    if is_wrapped(&keys.signing_key_file) && is_wrapped(&keys.transport_key_file) {
+        return (CheckStatus::Pass, "both key files are wrapped".to_owned());
+    }
+    (
+        CheckStatus::Warn,
+        "a key file is not wrapped, so Vault does not protect it: run igra keys wrap".to_owned(),
+    )
+}
+
+fn is_wrapped(file: &Path) -> bool {
+    fs::read(file).map(Zeroizing::new).is_ok_and(|text| igra_keys::is_wrapped(&text))
 }
 
 fn load_once(keys: &KeysConfig) -> Result<(SigningKey, TransportKey), KeyError> {

@@ -18,10 +18,12 @@ async fn a_group_pays_while_it_is_wrapped_and_while_vault_is_sealed() {
         let config = configure(&world, &vault, member);
         restart(&mut world, member).await;
         world.ready().await;
+        assert_eq!(vault_check(&world, member).await, "warn");
         wrap(&vault, &config).await;
         restart(&mut world, member).await;
         paid.push(world.pay(&format!("beside-{member}"), (member + 1) % 3).await);
         world.ready().await;
+        assert_eq!(vault_check(&world, member).await, "pass");
     }
 
     vault.seal().unwrap();
@@ -133,4 +135,10 @@ async fn waits(world: &World, cause: &str) {
     world.eventually(named).await;
     assert!(!api.is_ready().await);
     assert!(world.shell(&format!("curl -fsS http://{}/health/live", api.admin())).await.contains("alive"));
+}
+
+async fn vault_check(world: &World, member: usize) -> serde_json::Value {
+    let health = world.fleet.signers[member].api.health().await.unwrap().body;
+    health["checks"].as_array().unwrap().iter().find(|check| check["name"] == "vault").unwrap()["status"]
+        .clone()
 }
