@@ -1,4 +1,5 @@
-//! The workloads that run beside a group's members: backups, the bridge relayer and the deposit forwarder.
+//! The workloads that run beside a group's members: backups, the bridge relayer, the deposit forwarder and the
+//! reserve's refill job.
 
 use kube::KubeSchema;
 use serde::{Deserialize, Serialize};
@@ -50,9 +51,6 @@ pub struct RelayerSpec {
     /// The location of each validator's checkpoints: an HTTP URL, `s3://BUCKET/REGION/FOLDER` or `gs://BUCKET/FOLDER`.
     #[schemars(length(min = 1, max = 50), inner(length(max = 512), pattern(r"^(https?|s3|gs)://\S+$")))]
     pub checkpoints: Vec<String>,
-    /// The Secret whose key `ORIGIN_RPC` holds the URL of a node of the origin chain. If the URL's port is not 443, add
-    /// it to `egressPorts`.
-    pub origin_secret_ref: LocalRef,
     /// How many blocks must follow a message before it is delivered. No reorganisation may ever be this deep. By
     /// default the relayer waits until the message's block is finalized.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -111,15 +109,31 @@ pub struct ForwarderSpec {
     pub companion: CompanionSpec,
 }
 
+/// The job that refills a group from its reserve, and returns a surplus. The reserve is optional and unaudited.
+#[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct RefillSpec {
+    /// The Secret whose key `refill.key` holds the private key for `reserve.refillKey` of the group's policy. If that key
+    /// is encrypted, `refill.password` holds its passphrase.
+    pub key_secret_ref: LocalRef,
+    /// The Kaspa nodes of the job. Defaults to those of the local members.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub kaspa_node: Option<KaspaNodeSpec>,
+    /// The API URL of each member that runs in another cluster. The job sends its token to these URLs.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 15), inner(length(max = 512), pattern(HTTP_URL)))]
+    pub remote_urls: Vec<String>,
+    /// The settings that every companion has.
+    #[serde(flatten)]
+    pub companion: CompanionSpec,
+}
+
 /// The settings that every companion has.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct CompanionSpec {
-    /// The Secret whose key `api.token` holds a token for the group's API. The token needs the role `read`, and the
-    /// relayer's also needs `submit`. Required unless `spec.api.auth` is `none`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub token_secret_ref: Option<LocalRef>,
     /// The CPU and memory requests and limits of the pod. The defaults are the same as for `spec.resources`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resources: Option<ResourcesSpec>,
@@ -132,16 +146,11 @@ pub struct CompanionSpec {
 
 /// An S3 server and the credentials for it.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
-#[x_kube(validation = rules::credentials_or_role())]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct S3Spec {
-    /// The Secret with the keys `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`. It may also have `AWS_SESSION_TOKEN`,
-    /// `AWS_REGION`, `AWS_ENDPOINT_URL` and `AWS_CHECKSUM_ALGORITHM`. Delete the pod after you change the Secret.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub credentials_secret_ref: Option<LocalRef>,
-    /// For workload identity, instead of `credentialsSecretRef`: the IAM role that the pod assumes with a token of its
-    /// ServiceAccount. The token's audience is `sts.amazonaws.com`.
+    /// For workload identity, if the companion's Secret has no `AWS_ACCESS_KEY_ID`: the IAM role that the pod assumes
+    /// with a token of its ServiceAccount. The token's audience is `sts.amazonaws.com`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 2048), pattern(r"^arn:\S+$"))]
     pub role_arn: Option<String>,

@@ -10,8 +10,8 @@ use strum::Display;
 
 use crate::{
     BackupSpec, ForwarderSpec, GossipSpec, KaspaNodeSpec, LocalRef, MemberExpose, MemberStorage,
-    NetworkPolicySpec, PodSettings, RelayerSpec, ResourcesSpec, SignerGroupStatus, StorageSpec, VaultSpec,
-    rules,
+    NetworkPolicySpec, PodSettings, RefillSpec, RelayerSpec, ResourcesSpec, SignerGroupStatus, StorageSpec,
+    VaultSpec, rules,
 };
 
 /// The desired state of an m-of-n Kaspa multisig wallet and of the signers that run its members.
@@ -166,17 +166,25 @@ pub struct SignerGroupSpec {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub predecessor: Option<PredecessorSpec>,
     /// Backs the group up to an S3 bucket at a fixed interval, from the pod `GROUP--backup-0`. The condition
-    /// `BackupReady` shows whether the last backup succeeded.
+    /// `BackupReady` shows whether the last backup succeeded. The Secret `GROUP--backup` holds the pod's credentials, and
+    /// its key `ALLOW` must permit `to`, `keep` and `every`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub backup: Option<Box<BackupSpec>>,
     /// Delivers the messages of a Hyperlane bridge to the group, from the pod `GROUP--relayer-0`. The condition
-    /// `RelayerReady` shows whether the relayer works. Its PVC is kept when you remove this field.
+    /// `RelayerReady` shows whether the relayer works. Its PVC is kept when you remove this field. The Secret
+    /// `GROUP--relayer` holds the pod's `api.token` and `ORIGIN_RPC`, and its key `ALLOW` must permit `mailbox` and `depth`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub relayer: Option<Box<RelayerSpec>>,
     /// Moves deposits from their deposit addresses to the group, from the pod `GROUP--forwarder-0`. The condition
     /// `ForwarderReady` shows whether the forwarder works.
+    /// The Secret `GROUP--forwarder` holds the pod's `api.token`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub forwarder: Option<Box<ForwarderSpec>>,
+    /// Refills the group from the `reserve` of its policy, and returns a surplus, from the pod `GROUP--reserve-0`. The
+    /// reserve is optional and unaudited. The condition `ReserveReady` shows whether the job works. The Secret
+    /// `GROUP--reserve` holds the pod's `api.token`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reserve: Option<Box<RefillSpec>>,
     /// An arbitrary string. Change it to restart the local members one at a time. The pods of `backup`, `relayer` and
     /// `forwarder` restart too.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -20,7 +20,7 @@ mod storage;
 mod vault;
 
 pub use bridges::{DecoderName, ExitSpec, HyperlaneSpec, LayerZeroSpec, VerifierSpec};
-pub use companion::{BackupSpec, CompanionSpec, ForwarderSpec, RelayerSpec, S3Spec};
+pub use companion::{BackupSpec, CompanionSpec, ForwarderSpec, RefillSpec, RelayerSpec, S3Spec};
 pub use group::{
     ApiAuth, ApiSpec, AuditSpec, DepthsSpec, ImagePullPolicy, LocalMember, LogFormat, LogLevel, LogSpec,
     MemberSpec, NetworkName, PredecessorSpec, RateLimitSpec, RemoteMember, RolloutSpec, Scheme, SignerGroup,
@@ -37,7 +37,7 @@ pub use policy::{
 pub use references::{KaspaNodeSpec, LocalRef};
 pub use schema::{definitions, generated_files};
 pub use status::{
-    ConditionStatus, ConditionType, GroupPolicyStatus, MemberStatus, Reason, SettingsState,
+    ConditionStatus, ConditionType, GroupPolicyStatus, MemberStatus, Reason, ReserveStatus, SettingsState,
     SignerGroupStatus, Tolerates, condition,
 };
 pub use storage::{AccessMode, MemberStorage, StorageSpec};

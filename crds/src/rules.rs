@@ -228,11 +228,6 @@ pub(crate) fn tokens_or_none() -> Rule {
         .message("set tokensSecretRef, or set auth: none if everyone who can reach the port may call the API")
 }
 
-pub(crate) fn credentials_or_role() -> Rule {
-    Rule::new("!has(self.credentialsSecretRef) || !has(self.roleArn)")
-        .message("set only one of credentialsSecretRef and roleArn")
-}
-
 pub(crate) fn not_the_admin_port() -> Rule {
     Rule::new("self != 9090").message("port 9090 is reserved for health checks and metrics")
 }

@@ -39,6 +39,9 @@ pub struct SignerGroupStatus {
     /// The wallet's balance as a local member reported it within the last minute, for example `12.5 KAS`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub balance: Option<String>,
+    /// The reserve of the policy in force, as a local member reported it within the last minute.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reserve: Option<ReserveStatus>,
     /// The name and generation of the most recent GroupPolicy that all local members enforced, for example
     /// `treasury@3`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -58,6 +61,27 @@ pub struct SignerGroupStatus {
     #[schemars(length(max = 15))]
     #[x_kube(merge_strategy = ListMerge::Map(vec!["name".into()]))]
     pub members: Vec<MemberStatus>,
+}
+
+/// A group's reserve. The amounts are omitted while no local member can read them from its Kaspa node.
+#[derive(KubeSchema, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+#[non_exhaustive]
+pub struct ReserveStatus {
+    /// The Kaspa address of the reserve.
+    pub address: String,
+    /// The balance of the reserve address, for example `1000 KAS`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub balance: Option<String>,
+    /// The amount that refills can release now.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub available: Option<String>,
+    /// The estimated time of the next possible refill, in RFC 3339 format. Omitted if a refill is possible now, or never.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub next_refill: Option<String>,
+    /// The balance of the cold address, which holds the locked funds.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cold_balance: Option<String>,
 }
 
 /// How many faulty members the group tolerates.
@@ -183,6 +207,10 @@ pub enum ConditionType {
     ForwarderReady,
     /// All Services of `spec.api.inheritServices` lead to this group.
     ServicesInherited,
+    /// The job of `spec.reserve` can refill the group.
+    ReserveReady,
+    /// Every local member with `vault` has started with wrapped keys. Only a group with such a member has this condition.
+    KeysWrapped,
 }
 
 /// Whether a condition holds. The name of the variant is the text in the resource.
@@ -325,6 +353,10 @@ pub enum Reason {
     Starting,
     /// A companion cannot start, or cannot do its work. The message has the cause.
     Failing,
+    /// Vault has unwrapped the keys of every local member with `vault`.
+    AllWrapped,
+    /// A member with `vault` has started with a key that is not wrapped.
+    NotWrapped,
 }
 
 impl ConditionType {

@@ -84,7 +84,7 @@ impl Metrics {
             "1 if the SignerGroup or its GroupPolicy is invalid, otherwise 0",
             refused,
         ));
-        let ready = opts("companion_ready", "1 if a group's backup, relayer or forwarder works, otherwise 0");
+        let ready = opts("companion_ready", "1 if a group's companion works, otherwise 0");
         let ready = IntGaugeVec::new(ready, &["namespace", "group", "companion"]).expect(STATIC);
         for (group, role, is_ready) in companions {
             ready

@@ -1,5 +1,8 @@
 //! The group and the policy of `manifests/samples`, for unit tests.
 
+#[path = "../tests/samples/reserve.rs"]
+pub(crate) mod reserve;
+
 use igra_crds::{GroupPolicy, SignerGroup};
 use serde_json::Value;
 

@@ -32,40 +32,55 @@ account to the pods that operator/src/group builds. The operator's tests run und
       v.?projected.?sources.orValue([]).map(s, s.?serviceAccountToken.?audience.orValue('').startsWith('igra:') &&
       s.serviceAccountToken.expirationSeconds == 600 && s.serviceAccountToken.path == 'token') == [true])
 
-{{- /* A companion may name any Secret, but gets only fixed keys of it, and none of those holds a member's key. */}}
+{{- /* A companion gets fixed keys of the Secret with its own name. Of other Secrets it gets only certificates, and the refill
+job also its key. */}}
 {{- include "igra-operator.admission" (dict "root" . "name" "companion-pods") }}
 {{- include "igra-operator.podBounds" (dict "root" . "account" $account "isCompanion" true) }}
-  - message: a companion may run no other command than igra backup, igra relay or igra deposits forward
+  - message: a companion may run no other command than that of its kind
     expression: >-
-      variables.container.?command.orValue([]) in [['igra', 'backup'], ['igra', 'relay'], ['igra', 'deposits', 'forward']]
+      {'backup': ['igra', 'backup'], 'relayer': ['igra', 'relay'], 'forwarder': ['igra', 'deposits', 'forward'],
+      'reserve': ['igra', 'reserve', 'run']}[?object.metadata.name.find('[a-z0-9]+$')] ==
+      optional.of(variables.container.?command.orValue([]))
   - message: a companion may have no other arguments than its usual flags, with files at their usual paths
     expression: >-
       variables.container.?args.orValue([]).all(a,
       a in ['--access=/etc/igra/access', '--member-cert=/etc/igra/tls/tls.crt', '--config=/etc/igra/config/group.yaml',
-      '--policy=/etc/igra/config/grouppolicy.yaml', '--state=/var/lib/igra/relay.json', '--require-proofs'] ||
+      '--policy=/etc/igra/config/grouppolicy.yaml', '--state=/var/lib/igra/relay.json', '--require-proofs',
+      '--key=/etc/igra/refill/refill.key'] ||
       a.matches('^--(to=s3|checkpoints=(https?|s3|gs))://') ||
       a.find('^--[a-z-]+=') in ['--url=', '--metrics=', '--keep=', '--every=', '--accounts=', '--node=', '--expect-address=',
       '--mailbox=', '--tree-hook=', '--sender=', '--destination=', '--from-block=', '--depth=', '--calls-per-second=',
-      '--max-blocks=', '--poll=', '--dismiss='])
-  - message: a companion may have no other environment variables than those for S3 and the origin chain, each from the Secret key of its own name
+      '--max-blocks=', '--poll=', '--dismiss=', '--allowed-by='])
+  - message: a companion must check its settings against its Secret
+    expression: >-
+      ('--allowed-by=' + object.metadata.name) in variables.container.?args.orValue([])
+  # A region becomes part of a host name.
+  - message: a companion may have no other environment variables than its usual ones, and none from another Secret than its own
     expression: >-
       !has(variables.container.envFrom) && variables.container.?env.orValue([]).all(e,
+      has(e.valueFrom) ?
+      e.name in ['ALLOW', 'ORIGIN_RPC', 'AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY', 'AWS_SESSION_TOKEN', 'AWS_REGION',
+      'AWS_ENDPOINT_URL', 'AWS_CHECKSUM_ALGORITHM'] && e.valueFrom.?secretKeyRef.?key.orValue('') == e.name &&
+      e.valueFrom.secretKeyRef.name == object.metadata.name :
       e.name == 'AWS_CA_BUNDLE' ? e.?value.orValue('') == '/etc/igra/config/s3-ca.crt' :
       e.name == 'AWS_WEB_IDENTITY_TOKEN_FILE' ? e.?value.orValue('') == '/etc/igra/identity/token' :
-      e.name in ['ORIGIN_RPC', 'AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY', 'AWS_SESSION_TOKEN', 'AWS_REGION',
-      'AWS_ENDPOINT_URL', 'AWS_CHECKSUM_ALGORITHM', 'AWS_ROLE_ARN'] &&
-      (!has(e.valueFrom) || e.valueFrom.?secretKeyRef.?key.orValue('') == e.name))
+      e.name == 'IGRA_KEY_PASSPHRASE_FILE' ? e.?value.orValue('') == '/etc/igra/refill/refill.password' :
+      e.name == 'AWS_REGION' ? e.?value.orValue('').matches('^[-_a-zA-Z0-9]+$') :
+      e.name in ['AWS_ENDPOINT_URL_S3', 'AWS_CHECKSUM_ALGORITHM', 'AWS_ROLE_ARN'])
   # The kubelet would replace $(NAME) with a credential, for example inside a URL. $$ stands for a plain $.
   - message: a companion's arguments and values may not refer to a variable
     expression: >-
       (variables.container.?args.orValue([]) + variables.container.?env.orValue([]).map(e, e.?value.orValue('')))
       .all(text, !text.replace('$$', '').contains('$('))
-  - message: a companion may have no other volumes than its configuration, API token, certificates, AWS token, /tmp and own PVC
+  - message: a companion may have no other volumes than its configuration, API token, certificates, AWS token, /tmp and own PVC, and the refill job its key
     expression: >-
       !has(object.spec.volumeClaimTemplates) && variables.pod.?volumes.orValue([]).all(v,
       v.name == 'config' ? v.?configMap.?name.orValue('') == object.metadata.name :
       v.name == 'data' ? v.?persistentVolumeClaim.?claimName.orValue('') == object.metadata.name :
-      v.name == 'access' ? v.?secret.?items.orValue([]).map(i, i.key) == ['api.token'] :
+      v.name == 'access' ? v.?secret.?items.orValue([]).map(i, i.key) == ['api.token'] &&
+      v.secret.secretName == object.metadata.name :
+      v.name == 'refill' ? object.metadata.name.endsWith('--reserve') &&
+      v.?secret.?items.orValue([]).map(i, i.key + ' ' + i.path) == ['refill.key refill.key', 'refill.password refill.password'] :
       v.name == 'tls' ? v.?secret.?items.orValue([]).map(i, i.key) == ['tls.crt', 'ca.crt'] :
       v.name == 'identity' ?
       v.?projected.?sources.orValue([]).map(s, s.?serviceAccountToken.?audience.orValue('')) == ['sts.amazonaws.com'] :

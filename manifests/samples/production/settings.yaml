@@ -7,10 +7,8 @@ metadata:
 spec:
   api:
     tlsSecretRef: {name: treasury-tls}
+  # The Secret treasury--backup holds the credentials, and its key ALLOW must permit these settings.
   backup:
     to: s3://BUCKET/igra
     every: 1h
     keep: 48
-    s3:
-      credentialsSecretRef: {name: treasury-s3}
-    tokenSecretRef: {name: treasury-backup-token}

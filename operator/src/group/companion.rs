@@ -1,4 +1,4 @@
-//! Runs a group's companions: workloads that use the members' API and hold no key.
+//! Runs a group's companions: workloads that use the members' API and hold no member's key.
 //!
 //! `describe` turns a field of the SignerGroup into a [`description::Companion`], `build::companion` builds its objects,
 //! `converge` writes them, and `status` decides its condition. The chart's admission policy must allow each flag.

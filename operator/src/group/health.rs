@@ -1,13 +1,16 @@
 //! Reads `/health` of a signer, and keeps what the group's status shows of it.
 
 pub(crate) mod poll;
+mod reserve;
 
 use std::{net::SocketAddr, time::Duration};
 
 use igra_api::{CheckStatus, Client, HealthCheck, routes};
 use igra_config::health::{
-    ABLE, BALANCE, ChainRead, GOSSIP, KASPA_NODE, LAG, OWNERS, POLICY, POLICY_HASH, REACHED, TOKENS_REFUSED,
+    ABLE, BALANCE, ChainRead, GOSSIP, KASPA_NODE, LAG, OWNERS, POLICY, POLICY_HASH, REACHED, RESERVE,
+    TOKENS_REFUSED, VAULT,
 };
+use igra_crds::ReserveStatus;
 use igra_group::Sompi;
 use serde::Deserialize;
 use serde_json::{Map, Value};
@@ -31,6 +34,9 @@ pub struct Health {
     pub has_node: Option<bool>,
     pub balance: Option<Sompi>,
     pub node_lag_minutes: Option<u32>,
+    pub(crate) reserve: Option<Box<ReserveStatus>>,
+    /// `None` also if it runs without Vault.
+    pub(crate) has_wrapped_keys: Option<bool>,
     /// The checks that fail or warn.
     troubles: Vec<HealthCheck>,
 }
@@ -66,6 +72,8 @@ impl Health {
             node_lag_minutes: detail(KASPA_NODE, LAG)
                 .as_u64()
                 .and_then(|seconds| (seconds / 60).try_into().ok()),
+            reserve: find(RESERVE).and_then(reserve::read).map(Box::new),
+            has_wrapped_keys: find(VAULT).map(|check| check.status == CheckStatus::Pass),
             troubles,
         })
     }
@@ -97,10 +105,22 @@ impl Health {
 
     /// Whether a new answer is worth a write of the status, which has shown this one for `age`.
     pub fn is_outdated_by(&self, new: &Self, age: Duration) -> bool {
-        let Self { version, policy_hash, is_pinned, able, has_node: _, balance, node_lag_minutes, troubles } =
-            self;
+        let Self {
+            version,
+            policy_hash,
+            is_pinned,
+            able,
+            has_node: _,
+            balance,
+            node_lag_minutes,
+            reserve,
+            has_wrapped_keys,
+            troubles,
+        } = self;
         (version, policy_hash, is_pinned, able) != (&new.version, &new.policy_hash, &new.is_pinned, &new.able)
             || age >= FIGURES_EVERY && (*balance, *node_lag_minutes) != (new.balance, new.node_lag_minutes)
+            || *has_wrapped_keys != new.has_wrapped_keys
+            || age >= FIGURES_EVERY && reserve::differs(reserve.as_deref(), new.reserve.as_deref())
             || age >= stands_for(troubles, &new.troubles)
     }
 
@@ -201,6 +221,23 @@ mod tests {
         // Digits inside a word count: two addresses may differ only in them.
         let address = |text| [check("successor", "warn", text)];
         assert_eq!(stands_for(&address("kaspa:q1"), &address("kaspa:q2")).as_secs(), 60);
+    }
+
+    #[test]
+    fn a_reserve_in_which_only_time_passes_causes_no_write() {
+        let health = |balance: &str, time: &str| {
+            let mut reserve = ReserveStatus::default();
+            reserve.balance = Some(balance.to_owned());
+            reserve.next_refill = Some(format!("2027-01-01T{time}Z"));
+            Health { reserve: Some(Box::new(reserve)), ..Health::default() }
+        };
+        let writes = |new, age| health("9 KAS", "12:00:00").is_outdated_by(&new, age);
+
+        assert!(!writes(health("9 KAS", "11:58:30"), FIGURES_EVERY * 1_000));
+        assert!(writes(health("9 KAS", "12:11:00"), FIGURES_EVERY));
+        assert!(writes(health("8 KAS", "12:00:00"), FIGURES_EVERY));
+        assert!(!writes(health("8 KAS", "12:00:00"), Duration::ZERO));
+        assert!(writes(Health::default(), FIGURES_EVERY));
     }
 
     #[test]

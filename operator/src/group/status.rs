@@ -22,7 +22,7 @@ use self::{facts::Verdict, stamp::stamped, summary::summarised};
 pub use crate::old_names::transitions;
 pub use crate::payment_request::status as payment;
 use igra_crds::{
-    ConditionStatus, ConditionType, GroupPolicyStatus, MemberStatus, Reason, SettingsState,
+    ConditionStatus, ConditionType, GroupPolicyStatus, MemberStatus, Reason, ReserveStatus, SettingsState,
     SignerGroupStatus, Tolerates, condition,
 };
 use igra_group::Group;
@@ -67,6 +67,7 @@ pub fn status(facts: &Facts<'_>) -> SignerGroupStatus {
             .iter()
             .find_map(|line| line.health.as_ref()?.balance)
             .map(|balance| balance.to_string()),
+        reserve: reserve(facts.lines),
         policy_in_force: policy::in_force(facts),
         known_sources: policy::known_sources(facts),
         conditions: summarised(conditions::all(facts).into_iter().chain(paused::condition(facts)).map(stamp)),
@@ -85,6 +86,12 @@ pub(crate) fn append(status: &mut SignerGroupStatus, more: Vec<(ConditionType, V
 pub fn updating(status: Option<&SignerGroupStatus>) -> Option<&str> {
     let member = status?.members.iter().find(|member| member.settings == Some(SettingsState::Updating))?;
     Some(&member.name)
+}
+
+/// Prefers a member that can read the amounts.
+fn reserve(lines: &[Line]) -> Option<ReserveStatus> {
+    let reports = lines.iter().filter_map(|line| line.health.as_ref()?.reserve.as_deref());
+    reports.min_by_key(|report| report.balance.is_none()).cloned()
 }
 
 /// `Updating` is not only for display: the next reconcile reads from it which member has the turn.

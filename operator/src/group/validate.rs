@@ -82,7 +82,7 @@ pub struct ValidGroup {
     pub audit: AuditConfig,
     /// Any text. It is part of the hash of each pod template, so a change restarts the members.
     pub restart_revision: Option<String>,
-    /// Whether it declares a backup, a relayer or a forwarder. Each of them is checked separately.
+    /// Whether it declares a companion. Each companion is checked separately.
     pub has_companions: bool,
     /// The names of the earlier groups whose API Services it takes over.
     pub inherited_services: Vec<String>,

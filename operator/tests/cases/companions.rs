@@ -16,11 +16,17 @@ use kube::{
 };
 use serde_json::{Value, from_value, json};
 
-use super::{Case, Ground, IMAGE, NEXT_IMAGE, Stage, condition_of, fleet, repair::applies, sample, until};
+use super::{
+    Case, Ground, IMAGE, NEXT_IMAGE, Stage, condition_of, fleet, repair::applies, reserve, sample, until,
+};
 
 /// Each companion, and the type of its condition.
-pub const COMPANIONS: [(&str, &str); 3] =
-    [("backup", "BackupReady"), ("relayer", "RelayerReady"), ("forwarder", "ForwarderReady")];
+pub const COMPANIONS: [(&str, &str); 4] = [
+    ("backup", "BackupReady"),
+    ("relayer", "RelayerReady"),
+    ("forwarder", "ForwarderReady"),
+    ("reserve", "ReserveReady"),
+];
 const CLAIM: &str = "PersistentVolumeClaim treasury--relayer";
 
 pub fn cases() -> Vec<(&'static str, Case)> {
@@ -32,6 +38,7 @@ pub fn cases() -> Vec<(&'static str, Case)> {
         ("companions_go_with_their_field_and_with_their_group", |stage| Box::pin(pruned(stage))),
         ("broken_companions_do_not_hold_up_the_members", |stage| Box::pin(broken(stage))),
         ("invalid_companions_keep_running_and_get_new_policies", |stage| Box::pin(invalid(stage))),
+        ("companions_need_a_reserve_of_their_own_group", |stage| Box::pin(wrong_reserve(stage))),
         ("companions_leave_a_backup_cron_job_alone", |stage| Box::pin(cron_job(stage))),
     ]
 }
@@ -41,6 +48,7 @@ pub async fn declare(stage: &Stage, namespace: &str) -> Result<Ground> {
     let ground = stage.namespace(namespace).await?;
     let mut policy = sample("policies/bridge.yaml")?;
     policy["metadata"]["name"] = json!("treasury");
+    policy["spec"]["reserve"] = json!(reserve::rule(&from_value(ground.group()?)?));
     ground.create_policy(&policy).await?;
     ground.create(&ground.group()?).await?;
     edit(&ground, serde_yaml::from_str(include_str!("../samples/companions.yaml"))?).await?;
@@ -64,7 +72,7 @@ async fn created(stage: &Stage) -> Result<()> {
     let ground = declare(stage, "companions").await?;
     let case = async {
         started(&ground, IMAGE).await?;
-        only_objects_of(&ground, &["backup", "relayer", "forwarder"]).await?;
+        only_objects_of(&ground, &["backup", "relayer", "forwarder", "reserve"]).await?;
         for (companion, condition) in COMPANIONS {
             say(&ground, companion, true, json!({"running": {}})).await?;
             let status = ground.condition("treasury", condition, "True", "Working").await?;
@@ -117,7 +125,7 @@ async fn repaired(stage: &Stage) -> Result<()> {
             Ok(if after == before && is_new { Ok(()) } else { Err((is_new, after)) })
         })
         .await?;
-        only_objects_of(&ground, &["backup", "relayer", "forwarder"]).await
+        only_objects_of(&ground, &["backup", "relayer", "forwarder", "reserve"]).await
     };
     with_operator(stage, &ground, case).await
 }
@@ -152,7 +160,7 @@ async fn pruned(stage: &Stage) -> Result<()> {
         started(&ground, IMAGE).await?;
         let member = ground.api::<StatefulSet>().get("treasury-alpha").await?.spec;
 
-        edit(&ground, json!({"relayer": null, "forwarder": null})).await?;
+        edit(&ground, json!({"relayer": null, "forwarder": null, "reserve": null})).await?;
         only_objects_of(&ground, &["backup"]).await?;
         let status = ground.condition("treasury", "Synced", "True", "UpToDate").await?;
         ensure!(condition_of(&status, "RelayerReady").is_null(), "{status}");
@@ -182,7 +190,16 @@ async fn broken(stage: &Stage) -> Result<()> {
 
     let sets = ground.api::<StatefulSet>().list(&ListParams::default()).await?;
     let sets = Vec::from_iter(sets.iter().map(ResourceExt::name_any));
-    ensure!(sets == ["treasury--forwarder", "treasury-alpha", "treasury-beta", "treasury-gamma"], "{sets:?}");
+    ensure!(
+        sets == [
+            "treasury--forwarder",
+            "treasury--reserve",
+            "treasury-alpha",
+            "treasury-beta",
+            "treasury-gamma"
+        ],
+        "{sets:?}"
+    );
     Ok(())
 }
 
@@ -191,7 +208,7 @@ async fn invalid(stage: &Stage) -> Result<()> {
     let case = async {
         started(&ground, IMAGE).await?;
         let pods = pod_uids(&ground).await?;
-        edit(&ground, json!({"backup": {"tokenSecretRef": null}})).await?;
+        edit(&ground, json!({"backup": {"every": "30h"}})).await?;
         ground.condition("treasury", "BackupReady", "False", "InvalidSpec").await?;
 
         ground.merge::<GroupPolicy>("treasury", json!({"spec": {"amount": {"max": "98765"}}})).await?;
@@ -202,6 +219,23 @@ async fn invalid(stage: &Stage) -> Result<()> {
         })
         .await?;
         ensure!(pod_uids(&ground).await? == pods, "a pod was replaced");
+        Ok(())
+    };
+    with_operator(stage, &ground, case).await
+}
+
+async fn wrong_reserve(stage: &Stage) -> Result<()> {
+    let ground = declare(stage, "companions-reserve").await?;
+    let foreign = json!(reserve::rule(&from_value(sample("group.yaml")?)?));
+    let case = async {
+        for (block, condition, reason, words) in [
+            (foreign, "Valid", "InvalidPolicy", "policy.spec.reserve.address"),
+            (Value::Null, "ReserveReady", "InvalidSpec", "policy has no reserve"),
+        ] {
+            ground.merge::<GroupPolicy>("treasury", json!({"spec": {"reserve": block}})).await?;
+            let status = ground.condition("treasury", condition, "False", reason).await?;
+            ensure!(condition_of(&status, condition).to_string().contains(words), "{status}");
+        }
         Ok(())
     };
     with_operator(stage, &ground, case).await
@@ -221,7 +255,7 @@ async fn cron_job(stage: &Stage) -> Result<()> {
     let case = async {
         started(&ground, IMAGE).await?;
         edit(&ground, json!({"backup": null})).await?;
-        only_objects_of(&ground, &["relayer", "forwarder"]).await
+        only_objects_of(&ground, &["relayer", "forwarder", "reserve"]).await
     };
 
     with_operator(stage, &ground, case).await?;

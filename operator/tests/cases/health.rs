@@ -11,13 +11,14 @@ use std::{
 use anyhow::{Context, Result, ensure};
 use axum::{Json, Router, extract::State, http::StatusCode, routing::get};
 use futures::{StreamExt, TryStreamExt};
+use igra_api::ReserveStatus;
 use igra_crds::SignerGroup;
 use k8s_openapi::api::core::v1::Pod;
 use kube::api::{WatchEvent, WatchParams};
 use serde_json::{Value, json};
 use tokio::{net::TcpListener, task::JoinSet};
 
-use super::{Case, Ground, Stage, condition_of, fleet, sample, until};
+use super::{Case, Ground, Stage, condition_of, fleet, reserve, sample, until};
 
 pub fn cases() -> Vec<(&'static str, Case)> {
     vec![
@@ -26,6 +27,7 @@ pub fn cases() -> Vec<(&'static str, Case)> {
             Box::pin(refused_policy(stage))
         }),
         ("a_group_that_awaits_its_predecessor_is_not_available", |stage| Box::pin(awaits_coins(stage))),
+        ("the_status_has_the_reserve_of_a_member_that_can_read_it", |stage| Box::pin(reserve_shows(stage))),
     ]
 }
 
@@ -146,6 +148,41 @@ async fn awaits_coins(stage: &Stage) -> Result<()> {
         .await
 }
 
+async fn reserve_shows(stage: &Stage) -> Result<()> {
+    let ground = stage.namespace("reserve-status").await?;
+    ground.create_samples().await?;
+    let descriptor = reserve::descriptor(&serde_json::from_value(ground.group()?)?);
+    let address = descriptor.address();
+    let shows = async |member: &str, stale: Option<&str>, available: &str, wanted: Value| {
+        let mut details = json!(ReserveStatus::new(descriptor.clone(), Default::default()));
+        details["stale"] = json!(stale);
+        details["funds"] = json!({
+            "readAt": 1, "daaScore": 1, "nextRefill": 60,
+            "balanceSompi": "10000000000", "availableSompi": available, "coldBalanceSompi": "50000000",
+        });
+        let signer = Signer::start().await?;
+        signer.reports(json!({"name": "reserve", "status": "pass", "details": details}));
+        run(&ground, member, &signer).await?;
+        until(&format!("the reserve of {member}"), async || {
+            let shown = json!(ground.api::<SignerGroup>().get("treasury").await?.status)["reserve"].take();
+            Ok(if shown == wanted { Ok(()) } else { Err(shown) })
+        })
+        .await
+        .map(|()| signer)
+    };
+    let ripe =
+        json!({"address": address, "balance": "100 KAS", "available": "5 KAS", "coldBalance": "0.5 KAS"});
+    let mut waiting = ripe.clone();
+    (waiting["available"], waiting["nextRefill"]) = (json!("0 KAS"), json!("1970-01-01T00:01:00Z"));
+    stage
+        .with_operator(async {
+            let _alpha = shows("alpha", Some("no Kaspa node"), "0", json!({"address": address})).await?;
+            let _gamma = shows("gamma", None, "0", waiting).await?;
+            shows("beta", None, "500000000", ripe).await.map(drop)
+        })
+        .await
+}
+
 /// Marks a member's pod as ready, and gives it the address of the signer.
 pub async fn run(ground: &Ground, member: &str, signer: &Signer) -> Result<()> {
     let running = json!({"running": {"startedAt": "2026-01-01T00:00:00Z"}});
@@ -187,13 +224,15 @@ impl Signer {
 
     /// Sets the answer. Each `{}` in the message becomes the number of the request.
     fn says(&self, name: &str, status: &str, message: &str) {
-        let check = json!({"name": name, "status": status, "message": message});
-        *self.speech.check.lock().expect("no test panics while it speaks") = check;
+        self.reports(json!({"name": name, "status": status, "message": message}));
     }
 
     /// Sets the answer of a signer that has started, and enforces a policy.
     pub fn works(&self) {
-        let check = json!({"name": "policy", "status": "pass", "message": "", "details": {"hash": "11"}});
+        self.reports(json!({"name": "policy", "status": "pass", "message": "", "details": {"hash": "11"}}));
+    }
+
+    fn reports(&self, check: Value) {
         *self.speech.check.lock().expect("no test panics while it speaks") = check;
     }
 

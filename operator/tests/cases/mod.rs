@@ -14,6 +14,8 @@ mod platforms;
 mod pod_bounds;
 mod refusals;
 mod repair;
+#[path = "../samples/reserve.rs"]
+mod reserve;
 mod rollback;
 mod settings;
 mod unreadable;

@@ -1,5 +1,5 @@
-//! Tests that neither the operator's account nor an editor of the SignerGroup can reach a member's key through a
-//! companion, or get another token through a member's volume for Vault.
+//! Tests that neither the operator's account nor an editor of the SignerGroup can reach a member's key or the refill
+//! key through a companion, or get another token through a member's volume for Vault.
 
 use std::collections::BTreeMap;
 
@@ -48,11 +48,21 @@ async fn operator(stage: &Stage) -> Result<()> {
         try_change(&sets, &name, json!({"container": {"image": NEXT_IMAGE}})).await?;
         for (words, changes) in &forbidden {
             for change in changes {
+                let change: Value = serde_json::from_str(&change.to_string().replace("OWN", &name))?;
                 let refusal = refused(words, async || try_change(&sets, &name, change.clone()).await).await;
                 refusal.with_context(|| format!("{name}: {change}"))?;
             }
         }
     }
+
+    let items = ["refill.key", "refill.password"].map(|key| json!({"key": key, "path": key}));
+    let key = json!({"volume": {"name": "refill", "secret": {"secretName": "refill", "items": items}}});
+    try_change(&sets, "treasury--reserve", key.clone()).await?;
+    for other in ["treasury--backup", "treasury-alpha"] {
+        refused("no other volumes", async || try_change(&sets, other, key.clone()).await).await?;
+    }
+    let relay = json!({"container": {"command": ["igra", "relay"]}});
+    refused("no other command", async || try_change(&sets, "treasury--reserve", relay.clone()).await).await?;
 
     // A companion under a member's name would have that member's ServiceAccount, and the reverse would have keys.
     let trial = PostParams { dry_run: true, ..PostParams::default() };
@@ -73,11 +83,12 @@ async fn editor(stage: &Stage) -> Result<()> {
         let refusal = edit(&ground, spec).await.err().context("a directory was accepted")?;
         ensure!(refusal.to_string().contains("should match"), "{refusal}");
     }
-    let s3 = json!({"credentialsSecretRef": keys, "roleArn": null, "endpoint": url});
+    let s3 = json!({"roleArn": null, "endpoint": url});
     let spec = json!({
-        "backup": {"tokenSecretRef": keys, "s3": s3, "to": "s3://other/$(AWS_SECRET_ACCESS_KEY)"},
-        "relayer": {"tokenSecretRef": keys, "originSecretRef": keys, "s3": s3, "checkpoints": [url]},
-        "forwarder": {"tokenSecretRef": keys, "remoteUrls": [url]},
+        "backup": {"s3": s3, "to": "s3://other/$(AWS_SECRET_ACCESS_KEY)"},
+        "relayer": {"s3": s3, "checkpoints": [url]},
+        "forwarder": {"remoteUrls": [url]},
+        "reserve": {"keySecretRef": keys, "remoteUrls": [url]},
     });
 
     edit(&ground, spec).await?;
@@ -91,6 +102,7 @@ async fn editor(stage: &Stage) -> Result<()> {
             text.contains("$$(") && !text.replace("$$", "").contains("$("),
             "a variable is expanded: {text}"
         );
+        let text = if companion == "reserve" { text.replace("refill.key", "") } else { text };
         ensure!(!text.contains(".key\"") && !text.contains("envFrom"), "{companion} gets a key: {text}");
         let mut secrets = pod.volumes.into_iter().flatten().filter_map(|volume| volume.secret);
         ensure!(secrets.all(|secret| secret.items.is_some()), "{companion} mounts a whole Secret: {text}");

@@ -5,7 +5,6 @@ backup:
   to: s3://backups/igra
   every: 30m
   keep: 7
-  tokenSecretRef: {name: backup-token}
   s3:
     roleArn: arn:aws:iam::1:role/backup
     endpoint: https://s3.example:9000
@@ -17,19 +16,16 @@ relayer:
   mailbox: "0x4444444444444444444444444444444444444444"
   fromBlock: 1
   checkpoints: [https://first.example/igra, s3://second/north/igra, gs://third/igra]
-  originSecretRef: {name: origin}
   depth: 10
   callsPerSecond: 2
   maxBlocks: 100
   poll: 5s
   dismiss: ["0x1111111111111111111111111111111111111111111111111111111111111111"]
   remoteUrls: [https://delta.example]
-  tokenSecretRef: {name: relayer-token}
   egressPorts: [8545]
-  s3:
-    credentialsSecretRef: {name: checkpoints}
 forwarder:
   accounts: 1000
-  tokenSecretRef: {name: forwarder-token}
   resources:
     requests: {cpu: "0.5"}
+reserve:
+  keySecretRef: {name: refill}

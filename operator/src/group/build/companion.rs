@@ -41,6 +41,9 @@ const IDENTITY_DIR: &str = "/etc/igra/identity";
 const IDENTITY_AUDIENCE: &str = "sts.amazonaws.com";
 const IDENTITY_SECONDS: i64 = 3_600;
 const CERTIFICATE_FILE: &str = "tls.crt";
+const REFILL_DIR: &str = "/etc/igra/refill";
+const REFILL_KEY_FILE: &str = "refill.key";
+const REFILL_PASSWORD_FILE: &str = "refill.password";
 
 /// All objects of a companion, in the order in which they are written.
 pub(crate) fn objects(group: &ValidGroup, companion: &Companion, is_ipv6: bool) -> Vec<Intent> {
@@ -83,8 +86,8 @@ fn template(group: &ValidGroup, companion: &Companion, name: &str, is_ipv6: bool
     let container = Container {
         name: names::COMPANION_CONTAINER.to_owned(),
         command: Some(companion.role.command().iter().copied().map(str::to_owned).collect()),
-        args: Some(args(group, companion, is_ipv6)),
-        env: Some(variables(companion)).filter(|all| !all.is_empty()),
+        args: Some(args(group, companion, name, is_ipv6)),
+        env: Some(variables(companion, name)),
         ports: Some(vec![workload::port(names::ADMIN_PORT_NAME, "TCP", names::ADMIN_PORT)]),
         liveness_probe: Some(Probe {
             period_seconds: Some(30),
@@ -127,14 +130,18 @@ fn volumes(group: &ValidGroup, companion: &Companion, name: &str) -> Vec<(Volume
         ..Volume::default()
     };
     let mut volumes = vec![mounted(config, CONFIG_DIR, Some(true)), mounted(tmp, "/tmp", None)];
-    if let Some(secret) = &companion.token_secret {
-        volumes.push(mounted(workload::secret("access", secret, &[TOKEN_FILE]), ACCESS_DIR, Some(true)));
+    if companion.needs_token {
+        volumes.push(mounted(workload::secret("access", name, &[TOKEN_FILE]), ACCESS_DIR, Some(true)));
     }
-    if let Some(secret) = &group.tls_secret {
-        let mut certificates = workload::secret(TLS_VOLUME, secret, &[CERTIFICATE_FILE, "ca.crt"]);
-        // Not every TLS Secret has ca.crt.
-        certificates.secret.get_or_insert_default().optional = Some(true);
-        volumes.push(mounted(certificates, TLS_DIR, Some(true)));
+    // The second file of each pair may be missing.
+    for (volume, secret, files, folder) in [
+        (TLS_VOLUME, &group.tls_secret, [CERTIFICATE_FILE, "ca.crt"], TLS_DIR),
+        ("refill", &companion.refill_secret, [REFILL_KEY_FILE, REFILL_PASSWORD_FILE], REFILL_DIR),
+    ] {
+        let Some(secret) = secret else { continue };
+        let mut volume = workload::secret(volume, secret, &files);
+        volume.secret.get_or_insert_default().optional = Some(true);
+        volumes.push(mounted(volume, folder, Some(true)));
     }
     if companion.role_arn.is_some() {
         let token = workload::account_token("identity", IDENTITY_AUDIENCE.to_owned(), IDENTITY_SECONDS);
@@ -146,7 +153,7 @@ fn volumes(group: &ValidGroup, companion: &Companion, name: &str) -> Vec<(Volume
     volumes
 }
 
-fn args(group: &ValidGroup, companion: &Companion, is_ipv6: bool) -> Vec<String> {
+fn args(group: &ValidGroup, companion: &Companion, secret: &str, is_ipv6: bool) -> Vec<String> {
     let mut args = companion.args.clone();
     args.extend(companion.file_flags.iter().map(|(flag, file)| match file {
         File::Config(name) => format!("--{flag}={CONFIG_DIR}/{name}"),
@@ -158,12 +165,14 @@ fn args(group: &ValidGroup, companion: &Companion, is_ipv6: bool) -> Vec<String>
         format!("--url={}={scheme}://{host}:{}", member.name, group.api_port)
     }));
     args.extend(group.tls_secret.as_ref().map(|_| format!("--member-cert={TLS_DIR}/{CERTIFICATE_FILE}")));
-    args.extend(companion.token_secret.as_ref().map(|_| format!("--access={ACCESS_DIR}")));
+    args.extend(companion.needs_token.then(|| format!("--access={ACCESS_DIR}")));
+    args.extend(companion.refill_secret.as_ref().map(|_| format!("--key={REFILL_DIR}/{REFILL_KEY_FILE}")));
+    args.push(format!("--allowed-by={secret}"));
     args.push(format!("--metrics={}:{}", if is_ipv6 { "[::]" } else { "0.0.0.0" }, names::ADMIN_PORT));
     args.iter().map(|arg| literal(arg)).collect()
 }
 
-fn variables(companion: &Companion) -> Vec<EnvVar> {
+fn variables(companion: &Companion, secret: &str) -> Vec<EnvVar> {
     let mut with_paths = BTreeMap::new();
     if let Some(arn) = &companion.role_arn {
         with_paths.insert("AWS_ROLE_ARN", Variable::Text(arn.clone()));
@@ -175,15 +184,21 @@ fn variables(companion: &Companion) -> Vec<EnvVar> {
     if companion.files.contains_key(S3_CA_FILE) {
         with_paths.insert("AWS_CA_BUNDLE", Variable::Text(format!("{CONFIG_DIR}/{S3_CA_FILE}")));
     }
-    companion.variables.iter().chain(&with_paths).map(|(name, value)| variable(name, value)).collect()
+    if companion.refill_secret.is_some() {
+        with_paths.insert(
+            "IGRA_KEY_PASSPHRASE_FILE",
+            Variable::Text(format!("{REFILL_DIR}/{REFILL_PASSWORD_FILE}")),
+        );
+    }
+    companion.variables.iter().chain(&with_paths).map(|(name, value)| variable(name, value, secret)).collect()
 }
 
-fn variable(key: &str, value: &Variable) -> EnvVar {
+fn variable(key: &str, value: &Variable, secret: &str) -> EnvVar {
     let (value, value_from) = match value {
         Variable::Text(text) => (Some(literal(text)), None),
-        Variable::Secret { name, optional } => {
+        Variable::Secret { optional } => {
             let secret = SecretKeySelector {
-                name: name.clone(),
+                name: secret.to_owned(),
                 key: key.to_owned(),
                 optional: optional.then_some(true),
             };

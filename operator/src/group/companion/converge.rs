@@ -41,7 +41,9 @@ pub(crate) async fn reconcile(
             Some((applier, policy)) => converge(applier, role, object, policy, &mut extras).await,
             None => None,
         };
-        let Some(settings) = role.settings(&object.spec) else { continue };
+        if role.settings(&object.spec).is_none() {
+            continue;
+        }
         let verdict = if object.spec.suspend {
             let also = obstacle.map(|(_, _, words)| format!("; {words}")).unwrap_or_default();
             (ConditionStatus::False, Reason::Suspended, format!("the group is suspended{also}"))
@@ -51,7 +53,7 @@ pub(crate) async fn reconcile(
             let seen = see(cache, &Key::of(object), role);
             let pod = seen.pod.as_ref().zip(seen.set.as_ref());
             extras.waits |= pod.is_some_and(|(pod, set)| !is_running(pod) || is_outdated(pod, set));
-            verdict(&seen, settings.token_secret_ref.as_ref().map(|secret| secret.name.as_str()), now)
+            verdict(&seen, &role.object_name(&object.name_any()), now)
         };
         extras.conditions.push((role.condition(), verdict));
     }

@@ -1,11 +1,11 @@
-//! Checks `spec.backup`, `spec.relayer` and `spec.forwarder`, and turns each into a [`Companion`]. These are pure
-//! functions.
+//! Checks the fields that declare companions, and turns each into a [`Companion`]. These are pure functions.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use igra_config::{HexBytes, SourceKind};
 use igra_crds::{
-    BackupSpec, CompanionSpec, ForwarderSpec, GroupPolicy, RelayerSpec, S3Spec, SignerGroup, StorageSpec,
+    BackupSpec, CompanionSpec, ForwarderSpec, GroupPolicy, KaspaNodeSpec, RefillSpec, RelayerSpec, S3Spec,
+    SignerGroup, StorageSpec,
     convert::{policy::seconds, problems::Problems},
 };
 use kube::{Resource, ResourceExt};
@@ -13,7 +13,7 @@ use serde::Serialize;
 use serde_json::json;
 
 use super::{
-    description::{Companion, File, S3_CA_FILE, TOKEN_FILE, Variable},
+    description::{Companion, File, S3_CA_FILE, Variable},
     role::Role,
 };
 use crate::group::{
@@ -28,6 +28,14 @@ const BACKUP_EVERY: &str = "1h";
 const PRUNING_WINDOW_SECONDS: u64 = 30 * 3_600;
 const BACKUPS_KEPT: u32 = 48;
 const RELAYER_STORAGE: &str = "1Gi";
+const S3_SECRET_KEYS: [&str; 6] = [
+    "AWS_ACCESS_KEY_ID",
+    "AWS_SECRET_ACCESS_KEY",
+    "AWS_SESSION_TOKEN",
+    "AWS_REGION",
+    "AWS_ENDPOINT_URL",
+    "AWS_CHECKSUM_ALGORITHM",
+];
 
 /// `None` if the group does not declare this companion.
 pub(crate) fn describe(
@@ -42,6 +50,7 @@ pub(crate) fn describe(
         Role::Backup => draft.backup(spec.backup.as_ref()?, policy),
         Role::Relayer => draft.relayer(spec.relayer.as_ref()?, &spec.storage),
         Role::Forwarder => draft.forwarder(spec.forwarder.as_ref()?),
+        Role::Reserve => draft.reserve(spec.reserve.as_ref()?),
     }
     Some(if draft.problems.0.is_empty() { Ok(draft.companion) } else { Err(draft.problems.0) })
 }
@@ -65,22 +74,15 @@ struct Draft<'a> {
 impl<'a> Draft<'a> {
     fn new(role: Role, settings: &CompanionSpec, object: &'a SignerGroup, group: &'a ValidGroup) -> Self {
         let mut problems = Problems::default();
-        let token_secret = settings.token_secret_ref.as_ref().map(|secret| secret.name.clone());
-        if token_secret.is_none() && group.tokens_secret.is_some() {
-            let what = format!(
-                "the group's API needs a token: create one with `igra token new`, and name a Secret that has it \
-                 under the key {TOKEN_FILE}"
-            );
-            problems.spec(format!("spec.{role}.tokenSecretRef"), what);
-        }
         let resources = settings.resources.clone().unwrap_or_default();
         let companion = Companion {
             role,
             args: Vec::new(),
-            variables: BTreeMap::new(),
+            variables: BTreeMap::from([("ALLOW", Variable::Secret { optional: true })]),
             files: BTreeMap::new(),
             ports: settings.egress_ports.iter().copied().collect(),
-            token_secret,
+            needs_token: group.tokens_secret.is_some(),
+            refill_secret: None,
             role_arn: None,
             storage: None,
             resources: member::resources(&resources, &format!("spec.{role}.resources"), &mut problems),
@@ -112,7 +114,7 @@ impl<'a> Draft<'a> {
         self.route(spec);
         self.s3(&spec.s3.clone().unwrap_or_default());
         self.urls("checkpoints", &spec.checkpoints);
-        self.urls("url", &spec.remote_urls);
+        self.remote_members(&spec.remote_urls);
         let companion = &mut self.companion;
         companion.flag("from-block", [spec.from_block]);
         companion.flag("depth", spec.depth);
@@ -121,8 +123,7 @@ impl<'a> Draft<'a> {
         companion.flag("poll", &spec.poll);
         companion.flag("dismiss", &spec.dismiss);
         companion.args.extend(spec.require_proofs.unwrap_or(true).then(|| "--require-proofs".to_owned()));
-        let origin = Variable::Secret { name: spec.origin_secret_ref.name.clone(), optional: false };
-        companion.variables.insert("ORIGIN_RPC", origin);
+        companion.variables.insert("ORIGIN_RPC", Variable::Secret { optional: false });
         companion.file_flags.push(("state", File::Data("relay.json")));
         companion.storage = Some(Storage {
             size: RELAYER_STORAGE.to_owned(),
@@ -132,16 +133,31 @@ impl<'a> Draft<'a> {
     }
 
     fn forwarder(&mut self, spec: &ForwarderSpec) {
+        self.wallet(spec.kaspa_node.as_ref());
+        self.remote_members(&spec.remote_urls);
+        self.companion.flag("accounts", [spec.accounts]);
+    }
+
+    fn reserve(&mut self, spec: &RefillSpec) {
+        if self.group.policy.restrictions.reserve.is_none() {
+            let what = "the group's policy has no reserve: add the block that `igra reserve new` prints to the GroupPolicy";
+            self.problems.spec("spec.reserve", what);
+        }
+        self.wallet(spec.kaspa_node.as_ref());
+        self.remote_members(&spec.remote_urls);
+        self.companion.refill_secret = Some(spec.key_secret_ref.name.clone());
+    }
+
+    /// Says to which wallet the companion sends funds, and through which Kaspa nodes.
+    fn wallet(&mut self, own_nodes: Option<&KaspaNodeSpec>) {
         let of_members = self.group.local_members().flat_map(|(_, local)| local.endpoints.clone());
         let of_members = Vec::from_iter(BTreeSet::from_iter(of_members));
-        let nodes = spec.kaspa_node.as_ref().map_or(&of_members, |own| &own.endpoints);
+        let nodes = own_nodes.map_or(&of_members, |own| &own.endpoints);
         if nodes.is_empty() {
-            self.problems
-                .spec("spec.forwarder.kaspaNode", "set this field, because no member runs in this cluster");
+            let field = format!("spec.{}.kaspaNode", self.companion.role);
+            self.problems.spec(field, "set this field, because no member runs in this cluster");
         }
         self.urls("node", nodes);
-        self.urls("url", &spec.remote_urls);
-        self.companion.flag("accounts", [spec.accounts]);
         self.companion.flag("expect-address", [self.group.group.wallet().address()]);
         self.companion.file("config", GROUP_MANIFEST, manifest(self.object, &self.object.spec));
     }
@@ -169,16 +185,11 @@ impl<'a> Draft<'a> {
             self.problems.spec(format!("spec.{}.s3.ca", self.companion.role), what);
         }
         let companion = &mut self.companion;
-        if let Some(secret) = &spec.credentials_secret_ref {
-            let from_secret = |key, optional| (key, Variable::Secret { name: secret.name.clone(), optional });
-            let required = ["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"];
-            let optional = ["AWS_SESSION_TOKEN", "AWS_REGION", "AWS_ENDPOINT_URL", "AWS_CHECKSUM_ALGORITHM"];
-            companion.variables.extend(required.map(|key| from_secret(key, false)));
-            companion.variables.extend(optional.map(|key| from_secret(key, true)));
-        }
+        companion.variables.extend(S3_SECRET_KEYS.map(|key| (key, Variable::Secret { optional: true })));
         for (name, text) in [
             ("AWS_REGION", spec.region.as_deref()),
-            ("AWS_ENDPOINT_URL", spec.endpoint.as_deref()),
+            // It overrides the Secret's endpoint. By its name the companion knows that the Secret must allow it.
+            ("AWS_ENDPOINT_URL_S3", spec.endpoint.as_deref()),
             ("AWS_CHECKSUM_ALGORITHM", spec.checksum.unwrap_or_default().then_some("sha256")),
         ] {
             companion.variables.extend(text.map(|text| (name, Variable::Text(text.to_owned()))));
@@ -187,6 +198,11 @@ impl<'a> Draft<'a> {
         companion.files.extend(spec.ca.clone().map(|ca| (S3_CA_FILE, ca)));
         companion.ports.insert(HTTPS_PORT);
         companion.ports.extend(spec.endpoint.as_deref().and_then(port_of));
+    }
+
+    fn remote_members(&mut self, urls: &[String]) {
+        self.urls("url", urls);
+        self.companion.needs_token |= !urls.is_empty();
     }
 
     /// Passes the URLs, and opens their ports.

@@ -24,7 +24,9 @@ pub(crate) struct Companion {
     pub files: BTreeMap<&'static str, String>,
     /// The TCP ports to which it may connect on any host.
     pub ports: BTreeSet<u16>,
-    pub token_secret: Option<String>,
+    pub needs_token: bool,
+    /// The Secret with the reserve's refill key.
+    pub refill_secret: Option<String>,
     /// The IAM role that it assumes with a token of its ServiceAccount.
     pub role_arn: Option<String>,
     /// `None` if it keeps no state.
@@ -41,9 +43,8 @@ pub(crate) struct Companion {
 #[derive(Debug)]
 pub(crate) enum Variable {
     Text(String),
-    /// The Secret's key is always the variable's name, so no setting can select a member's key.
+    /// From the companion's own Secret, under the variable's name.
     Secret {
-        name: String,
         optional: bool,
     },
 }

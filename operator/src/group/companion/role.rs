@@ -10,6 +10,7 @@ pub(crate) enum Role {
     Backup,
     Relayer,
     Forwarder,
+    Reserve,
 }
 
 impl Role {
@@ -23,6 +24,7 @@ impl Role {
             Self::Backup => &spec.backup.as_ref()?.companion,
             Self::Relayer => &spec.relayer.as_ref()?.companion,
             Self::Forwarder => &spec.forwarder.as_ref()?.companion,
+            Self::Reserve => &spec.reserve.as_ref()?.companion,
         })
     }
 
@@ -31,6 +33,7 @@ impl Role {
             Self::Backup => &["igra", "backup"],
             Self::Relayer => &["igra", "relay"],
             Self::Forwarder => &["igra", "deposits", "forward"],
+            Self::Reserve => &["igra", "reserve", "run"],
         }
     }
 
@@ -39,11 +42,14 @@ impl Role {
             Self::Backup => ConditionType::BackupReady,
             Self::Relayer => ConditionType::RelayerReady,
             Self::Forwarder => ConditionType::ForwarderReady,
+            Self::Reserve => ConditionType::ReserveReady,
         }
     }
 
     /// Vault trusts the name of a member's ServiceAccount, `GROUP-MEMBER`. This name is never one, because a group's name
     /// does not end with a dash, and a member's name has none.
+    ///
+    /// It is also the name of the companion's Secret, so no setting can select credentials that are meant for something else.
     pub fn object_name(self, group: &str) -> String {
         format!("{group}--{self}")
     }

@@ -24,7 +24,7 @@ pub(super) struct Seen {
 }
 
 /// A companion is ready only while it does its work, so its pod's readiness decides. Its health gives the cause.
-pub(super) fn verdict(seen: &Seen, token_secret: Option<&str>, now: Timestamp) -> Verdict {
+pub(super) fn verdict(seen: &Seen, secret: &str, now: Timestamp) -> Verdict {
     let (Some(set), Some(pod)) = (&seen.set, &seen.pod) else {
         return (ConditionStatus::False, Reason::Starting, no_pod(seen.set.as_ref()));
     };
@@ -38,8 +38,8 @@ pub(super) fn verdict(seen: &Seen, token_secret: Option<&str>, now: Timestamp) -
     } else {
         let fails = seen.health.as_ref().map_or_else(|| cannot_start(pod, now), Health::fails);
         let reason = if fails { Reason::Failing } else { Reason::Starting };
-        let secret = token_secret.map(|name| format!("{name} (it needs the key {TOKEN_FILE})"));
-        (reason, said.unwrap_or_else(|| why_not_ready(pod, &[secret.as_deref()], now)))
+        let secret = format!("{secret} (it needs the key {TOKEN_FILE})");
+        (reason, said.unwrap_or_else(|| why_not_ready(pod, &[Some(secret.as_str())], now)))
     };
     let message = format!("pod {}: {words}", pod.name_any()).chars().take(MESSAGE_MAX).collect();
     ((reason == Reason::Working).into(), reason, message)

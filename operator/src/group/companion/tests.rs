@@ -22,21 +22,27 @@ use crate::{
 };
 
 #[test]
-fn a_companion_gets_no_private_key_whichever_secret_an_editor_names() {
-    let keys = json!({"name": "treasury-alpha"});
+fn a_companion_gets_only_its_own_credentials_whichever_secret_an_editor_names() {
     for role in Role::all() {
         let pod = pod(role, |spec| {
             spec["api"]["tlsSecretRef"] = json!({"name": "tls"});
-            spec["relayer"]["originSecretRef"] = keys.clone();
-            spec[role.to_string()]["tokenSecretRef"] = keys.clone();
-            spec[role.to_string()]["s3"] = json!({"credentialsSecretRef": keys});
+            spec["reserve"]["keySecretRef"] = json!({"name": "treasury-alpha"});
         });
 
-        let files = each(&pod["volumes"]).flat_map(|volume| each(&volume["secret"]["items"]));
-        assert_eq!(Vec::from_iter(files.map(|item| &item["key"])), ["api.token", "tls.crt", "ca.crt"]);
-        for variable in each(&pod["containers"][0]["env"]) {
-            assert_eq!(variable["valueFrom"]["secretKeyRef"]["key"], variable["name"]);
+        let own = format!("treasury--{role}");
+        let files = each(&pod["volumes"])
+            .map(|volume| &volume["secret"])
+            .flat_map(|secret| each(&secret["items"]).map(|item| json!([secret["secretName"], item["key"]])));
+        let mut expected = vec![[own.as_str(), "api.token"], ["tls", "tls.crt"], ["tls", "ca.crt"]];
+        if role == Role::Reserve {
+            expected.extend([["treasury-alpha", "refill.key"], ["treasury-alpha", "refill.password"]]);
         }
+        assert_eq!(Value::from_iter(files), json!(expected));
+        for variable in each(&pod["containers"][0]["env"]).filter(|it| it["value"].is_null()) {
+            let source = &variable["valueFrom"]["secretKeyRef"];
+            assert_eq!((&source["name"], &source["key"]), (&json!(own), &variable["name"]));
+        }
+        assert!(has_arg(&pod, &format!("--allowed-by={own}")));
         assert_eq!(pod["automountServiceAccountToken"], false);
         assert!(has_arg(&pod, "--url=beta=https://treasury-beta-0.treasury-gossip:8080"));
     }
@@ -50,7 +56,8 @@ fn a_setting_cannot_expand_to_a_credential() {
     });
 
     assert!(has_arg(&pod, "--checkpoints=https://a.example/$$$$(ORIGIN_RPC)$$(ORIGIN_RPC)"));
-    assert_eq!(pod["containers"][0]["env"][0]["value"], "https://a.example/$$(AWS_ACCESS_KEY_ID)");
+    let endpoint = each(&pod["containers"][0]["env"]).find(|it| it["name"] == "AWS_ENDPOINT_URL_S3");
+    assert_eq!(endpoint.unwrap()["value"], "https://a.example/$$(AWS_ACCESS_KEY_ID)");
 }
 
 #[test]
@@ -81,9 +88,7 @@ fn companions_change_nothing_of_the_members_but_who_may_call_them() {
 
 #[test]
 fn a_mistake_makes_only_its_own_companion_invalid() {
-    for (field, value) in
-        [("source", json!("missing")), ("tokenSecretRef", Value::Null), ("mailbox", json!("0x"))]
-    {
+    for (field, value) in [("source", json!("missing")), ("mailbox", json!("0x"))] {
         let mistake = |spec: &mut Value| spec["relayer"][field] = value.clone();
 
         assert_eq!(objects(Role::Relayer, mistake).unwrap_err()[0].field, format!("spec.relayer.{field}"));
@@ -108,6 +113,18 @@ fn the_relayer_has_the_route_of_its_source_and_a_pvc_that_outlives_the_group() {
     assert!(
         object(Role::Relayer, Kind::PersistentVolumeClaim, |_| {})["metadata"]["ownerReferences"].is_null()
     );
+}
+
+#[test]
+fn the_refill_job_is_bound_to_its_groups_address_and_may_reach_its_node() {
+    let own_node = |spec: &mut Value| spec["reserve"]["kaspaNode"] = json!({"endpoints": ["grpc://own:17"]});
+
+    let (pod, policy) = (pod(Role::Reserve, own_node), object(Role::Reserve, Kind::NetworkPolicy, own_node));
+
+    let address = valid(&group(own_node)).group.wallet().address().to_string();
+    assert!(has_arg(&pod, &format!("--expect-address={address}")) && has_arg(&pod, "--node=grpc://own:17"));
+    let tcp = each(&policy["spec"]["egress"][1]["ports"]).filter(|port| port["protocol"] == "TCP");
+    assert_eq!(Vec::from_iter(tcp.map(|port| &port["port"])), [17, 53, 5353]);
 }
 
 #[test]
@@ -162,7 +179,7 @@ fn the_condition_is_true_only_for_a_current_pod_that_works() {
             health,
         };
 
-        let (status, found, message) = verdict(&seen, None, Timestamp::from_second(60).unwrap());
+        let (status, found, message) = verdict(&seen, "secret", Timestamp::from_second(60).unwrap());
 
         assert_eq!((status, found), ((reason == Reason::Working).into(), reason));
         assert!(message.ends_with(words), "{message}");
@@ -175,7 +192,7 @@ fn a_pod_that_does_not_stop_is_a_failure() {
     let set = serde_json::from_value(json!({"metadata": {}})).unwrap();
     let seen = Seen { set, pod: serde_json::from_value(deleted).unwrap(), health: None };
 
-    let reasons = [59, 60].map(|now| verdict(&seen, None, Timestamp::from_second(now).unwrap()).1);
+    let reasons = [59, 60].map(|now| verdict(&seen, "secret", Timestamp::from_second(now).unwrap()).1);
 
     assert_eq!(reasons, [Reason::Starting, Reason::Failing]);
 }
@@ -209,17 +226,20 @@ fn valid(group: &SignerGroup) -> ValidGroup {
 /// The sample group with all companions. `change` gets its `spec`.
 fn group(change: impl FnOnce(&mut Value)) -> SignerGroup {
     samples::group(|group| {
-        let (spec, secret) = (&mut group["spec"], json!({"name": "access"}));
-        spec["backup"] = json!({"to": "s3://bucket/igra", "tokenSecretRef": secret});
-        spec["forwarder"] = json!({"accounts": 10, "tokenSecretRef": secret});
+        let spec = &mut group["spec"];
+        spec["backup"] = json!({"to": "s3://bucket/igra"});
+        spec["forwarder"] = json!({"accounts": 10});
+        spec["reserve"] = json!({"keySecretRef": {"name": "refill"}});
         spec["relayer"] = json!({
             "source": "igra", "mailbox": "44".repeat(20), "fromBlock": 1, "checkpoints": ["https://a.example"],
-            "originSecretRef": secret, "tokenSecretRef": secret,
         });
         change(spec);
     })
 }
 
 fn policy() -> GroupPolicy {
-    serde_yaml::from_str(include_str!("../../../../manifests/samples/policies/bridge.yaml")).unwrap()
+    let mut policy: GroupPolicy =
+        serde_yaml::from_str(include_str!("../../../../manifests/samples/policies/bridge.yaml")).unwrap();
+    policy.spec.restrictions.reserve = Some(samples::reserve::rule(&samples::group(|_| {})));
+    policy
 }

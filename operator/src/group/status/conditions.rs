@@ -16,7 +16,7 @@ use crate::group::{
 };
 
 pub(super) fn all(facts: &Facts<'_>) -> Vec<(ConditionType, Verdict)> {
-    vec![
+    let mut all = vec![
         (ConditionType::Valid, valid(facts)),
         (ConditionType::Synced, synced(&facts.sync)),
         (ConditionType::Available, available(facts)),
@@ -28,7 +28,9 @@ pub(super) fn all(facts: &Facts<'_>) -> Vec<(ConditionType, Verdict)> {
         (ConditionType::PolicyProgrammed, policy::programmed(facts)),
         (ConditionType::Quarantined, quarantined(facts)),
         (ConditionType::StorageResizing, storage_resizing(facts)),
-    ]
+    ];
+    all.extend(keys_wrapped(facts).map(|verdict| (ConditionType::KeysWrapped, verdict)));
+    all
 }
 
 fn valid(facts: &Facts<'_>) -> Verdict {
@@ -267,6 +269,26 @@ fn quarantined(facts: &Facts<'_>) -> Verdict {
             (ConditionStatus::False, Reason::NoQuarantine, "no running member is in quarantine".to_owned())
         }
     }
+}
+
+/// `None` if no local member uses Vault. The operator cannot read Secrets, so it relies on the signers.
+fn keys_wrapped(facts: &Facts<'_>) -> Option<Verdict> {
+    let with_vault =
+        facts.spec.members.iter().filter(|it| it.local.as_ref().is_some_and(|local| local.vault.is_some()));
+    let with_vault = Vec::from_iter(with_vault.map(|member| &member.name));
+    let reporting = |wrapped: Option<bool>| {
+        let lines = facts.lines.iter().filter(|line| with_vault.contains(&&line.status.name));
+        names(lines.filter(|line| line.health.as_ref().and_then(|it| it.has_wrapped_keys) == wrapped))
+    };
+    Some(if let Some(members) = reporting(Some(false)) {
+        let message = format!("anyone who can read Secrets can read a key of {members}: run igra keys wrap");
+        (ConditionStatus::False, Reason::NotWrapped, message)
+    } else if let Some(members) = reporting(None) {
+        (ConditionStatus::Unknown, Reason::NotReported, format!("no report about Vault from {members}"))
+    } else {
+        let members = reporting(Some(true))?;
+        (ConditionStatus::True, Reason::AllWrapped, format!("the keys of {members} are wrapped"))
+    })
 }
 
 fn storage_resizing(facts: &Facts<'_>) -> Verdict {

@@ -67,6 +67,7 @@ fn is_warning(condition: &Condition, old: Option<&SignerGroupStatus>, new: &Sign
         || [
             Reason::Frozen,
             Reason::Failing,
+            Reason::NotWrapped,
             Reason::PolicyRefused,
             Reason::TokensRefused,
             Reason::MembersQuarantined,

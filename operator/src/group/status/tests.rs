@@ -304,3 +304,20 @@ fn a_group_that_still_accepts_withdrawn_tokens_is_not_ready() {
     ];
     assert_eq!(of(&status(&facts(&samples::group(|_| {}), &lines)), "Ready").1, "TokensRefused");
 }
+
+#[test]
+fn the_status_shows_whether_a_member_with_vault_has_wrapped_keys() {
+    let vault = json!({"address": "https://vault", "ca": "PEM", "role": "beta", "key": "beta"});
+    let group = samples::group(|group| group["spec"]["members"][1]["local"]["vault"] = vault);
+    for (wrapped, reason) in [(Some(false), "NotWrapped"), (None, "NotReported"), (Some(true), "AllWrapped")]
+    {
+        let mut lines = [line("alpha", true), line("beta", true)];
+        lines[1].health.get_or_insert_default().has_wrapped_keys = wrapped;
+
+        let status = status(&facts(&group, &lines));
+
+        assert_eq!((of(&status, "KeysWrapped").1, of(&status, "Ready").0), (reason, "True"));
+    }
+    let without = said(&samples::group(|_| {}), &[true; 3], &[], None, EARLIER);
+    assert_eq!(ConditionType::KeysWrapped.among(&without.conditions), None);
+}
