@@ -65,6 +65,24 @@ pub fn warnings(signed: &SignedPolicy, rules: &PolicyFile, old: Option<&SignedPo
     found.extend(rules.restrictions.above.iter().flat_map(|line| idle_line(line, rules)));
     found.extend(without_administrator(rules, before.as_ref()));
     found
+        .extend(changed_reserve(rules, &old.and_then(|old| old.rules("".as_ref()).ok()).unwrap_or_default()));
+    found
+}
+
+fn changed_reserve(rules: &PolicyFile, old: &PolicyFile) -> Option<String> {
+    match (&rules.restrictions.reserve, &old.restrictions.reserve) {
+        (None, None) => None,
+        (Some(new), Some(old)) if new.address == old.address => None,
+        (Some(_), None) => Some(
+            "Note: a member that runs version 0.1 cannot read a policy with a reserve, and stops signing."
+                .to_owned(),
+        ),
+        (_, Some(old)) => Some(format!(
+            "Warning: this policy moves no funds out of the previous reserve {}. Keep its descriptor, and \
+             have its owners empty it with `igra reserve lock` and `igra reserve take`.",
+            old.address
+        )),
+    }
 }
 
 /// A removed administrator stops counting at once, and a new one only after the timelock.

@@ -68,6 +68,7 @@ pub use policy::{
     hyperlane::{Decoder, ExitRule, HyperlaneSource},
     layerzero::{LayerZeroSource, VerifierRule},
     owners::Owners,
+    reserve,
     shared::SharedSettings,
     signed::{Binding, SIGNED_POLICY_FILE, SignedPolicy},
     source::{ApiSource, SourceKind, SourceRule},

@@ -7,6 +7,7 @@ pub(crate) mod hyperlane;
 pub(crate) mod layerzero;
 mod loosens;
 pub(crate) mod owners;
+pub mod reserve;
 pub(crate) mod shared;
 pub(crate) mod signed;
 pub(crate) mod source;
@@ -304,6 +305,7 @@ impl PolicyFile {
         no_doubles("sources", self.sources.iter().map(|source| &source.name))?;
         check_keys("approvers", &self.approvers)?;
         source::check_all(self)?;
+        reserve::check(self)?;
         let names = self.approvers.iter().map(|approver| &approver.name).collect();
         let deadline = self.sources.iter().map(|source| source.deadline_seconds).min().unwrap_or(u64::MAX);
         self.restrictions
@@ -320,6 +322,9 @@ impl PolicyFile {
         let successor = self.successor.as_deref().and_then(|text| Address::try_from(text).ok());
         if successor.is_some_and(|successor| successor.to_string() == own_address) {
             return fail("successor", "must not be this group's own address");
+        }
+        if let Some(rule) = &self.restrictions.reserve {
+            reserve::descriptor(rule, network, own_address)?;
         }
         let for_testnet = |source: &SourceRule| matches!(&source.kind, SourceKind::Hyperlane(bridge) if bridge.has_testnet_prefix());
         if network == Network::Mainnet

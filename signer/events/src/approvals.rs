@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use igra_config::{ApiSource, PolicyFile, PublicKey};
+use igra_config::{ApiSource, Approver, PublicKey};
 
 use crate::{Approval, SignedRequest, VerifierError, VerifyCode, VerifyError};
 
@@ -16,10 +16,10 @@ pub(super) struct RequestSource {
 }
 
 impl RequestSource {
-    pub fn new(api: &ApiSource, policy: &PolicyFile) -> Result<Self, VerifierError> {
+    pub fn new(api: &ApiSource, known: &[Approver]) -> Result<Self, VerifierError> {
         let key = |name: &String| {
-            let key =
-                policy.approver(name).and_then(PublicKey::of).ok_or_else(|| VerifierError(name.clone()))?;
+            let approver = known.iter().find(|approver| approver.name == *name);
+            let key = approver.and_then(PublicKey::of).ok_or_else(|| VerifierError(name.clone()))?;
             Ok((name.clone(), key))
         };
         Ok(Self {

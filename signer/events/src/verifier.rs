@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use igra_config::{HyperlaneSource, LayerZeroSource, PolicyFile, SourceKind};
 use igra_core::{Evidence, Ruling, SourceName, UnixSeconds, VerifiedEvent};
-use igra_group::{Approver, Group, GroupId, Network};
+use igra_group::{Approver, Group, GroupId, Network, ReserveRule};
 use igra_tx::Payment;
 
 use crate::{
@@ -23,6 +23,7 @@ pub struct Verifier {
     hyperlane: Vec<(String, HyperlaneSource)>,
     layerzero: Vec<(String, LayerZeroSource)>,
     approvers: Vec<Approver>,
+    has_reserve: bool,
 }
 
 /// The facts that a source has found in evidence.
@@ -37,9 +38,9 @@ impl Verifier {
     /// For a group and a checked policy.
     pub fn new(group: &Group, policy: &PolicyFile) -> Result<Self, VerifierError> {
         let (mut requests, mut hyperlane, mut layerzero) = (BTreeMap::new(), Vec::new(), Vec::new());
-        for source in policy.sources.clone() {
+        for (source, keys) in policy.sources_with_keys() {
             match source.kind {
-                SourceKind::Api(api) => drop(requests.insert(source.name, RequestSource::new(&api, policy)?)),
+                SourceKind::Api(api) => drop(requests.insert(source.name, RequestSource::new(&api, &keys)?)),
                 SourceKind::Hyperlane(bridge) => hyperlane.push((source.name, bridge)),
                 SourceKind::LayerZero(bridge) => layerzero.push((source.name, bridge)),
             }
@@ -51,6 +52,7 @@ impl Verifier {
             hyperlane,
             layerzero,
             approvers: policy.approvers.clone(),
+            has_reserve: policy.restrictions.reserve.is_some(),
         })
     }
 
@@ -168,6 +170,11 @@ impl Verifier {
         };
         source.check_approvals(&signed, &signed.request.hash(self.network, self.group))?;
         let request = signed.request;
+        let is_surplus = self.has_reserve && request.source == ReserveRule::SOURCE;
+        if is_surplus && !request.id.starts_with(ReserveRule::ID_PREFIX) {
+            let message = format!("an id of this source must start with {:?}", ReserveRule::ID_PREFIX);
+            return Err(VerifyError::at(VerifyCode::InvalidId, "id", message));
+        }
         let (event, payload) = (request.event_key(self.network), request.payload_hash(&recipient));
         let payment = Payment { event, payload, recipient, amount: request.amount };
         Ok(Facts {
@@ -342,6 +349,35 @@ mod tests {
         };
         assert!(of("dev").is_ok());
         assert_eq!(of("elsewhere").unwrap_err().code, VerifyCode::UnknownSource);
+    }
+
+    #[test]
+    fn the_refill_key_signs_only_surplus_requests_and_only_while_the_policy_has_its_reserve() {
+        let [refill_key, public_key] = [21, 22].map(|key| schnorr_key(key).public_key().to_string());
+        let namesake = Approver { name: "refill".to_owned(), scheme: ApproverScheme::Schnorr, public_key };
+        let desk = SourceRule::new("desk", ApiSource::signed_by(["refill"]));
+        let mut policy =
+            PolicyFile { approvers: vec![namesake], sources: vec![desk], ..PolicyFile::default() };
+        let without = Verifier::new(&group(), &policy).unwrap();
+        policy.restrictions.reserve =
+            Some(ReserveRule::new(String::new(), Vec::new(), 1, refill_key.clone(), Default::default()));
+        let with = Verifier::new(&group(), &policy).unwrap();
+
+        for (verifier, key, source, id, expected) in [
+            (&with, 21, "reserve", "surplus-1", None),
+            (&with, 21, "reserve", "invoice-42", Some(VerifyCode::InvalidId)),
+            (&with, 21, "desk", "surplus-1", Some(VerifyCode::InvalidSignature)),
+            (&with, 22, "reserve", "surplus-1", Some(VerifyCode::InvalidSignature)),
+            (&without, 21, "reserve", "surplus-1", Some(VerifyCode::UnknownSource)),
+        ] {
+            let request = crate::Request { source: source.to_owned(), id: id.to_owned(), ..request() };
+            let hash = request.hash(Network::Simnet, group().id());
+            let signature = ApproverKey::Schnorr(schnorr_key(key)).sign(&hash);
+            let approvals = vec![Approval { approver: "refill".to_owned(), signature }];
+            let proven = verifier.prove(SignedRequest { request, approvals }.encode());
+            assert_eq!(proven.err().map(|error| error.code), expected, "{source} {id}");
+        }
+        assert!(with.approver(&refill_key).is_none() && with.needs_token("reserve"));
     }
 
     #[test]

@@ -8,7 +8,7 @@ use borsh::{BorshDeserialize, BorshSerialize};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::{AmountError, Digest, Period, Sompi};
+use crate::{AmountError, Digest, Period, ReserveRule, Sompi};
 
 const MAX_LINES: usize = 16;
 
@@ -36,6 +36,11 @@ pub struct Restrictions {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 32), inner(length(max = 40)))]
     pub administrators: Vec<String>,
+    /// Optional and unaudited. A reserve holds most funds at an address from which the chain releases only a share to
+    /// the group in each window. `igra reserve new` prints this block. Payments to the reserve skip `amount.max`,
+    /// approval tiers and spending limits.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reserve: Option<ReserveRule>,
 }
 
 /// An approval tier: payments above an amount need approvals, a waiting time, or both.
@@ -73,6 +78,7 @@ enum Stored {
     Guardian(String),
     Lifted(Digest),
     Administrator(String),
+    Reserve(ReserveRule),
 }
 
 impl Restrictions {
@@ -88,14 +94,16 @@ impl Restrictions {
 
     /// Each rule as a sentence, for those who sign it.
     pub fn sentences(&self) -> Vec<String> {
-        let Self { above, guardians, lifted, administrators } = self;
+        let Self { above, guardians, lifted, administrators, reserve } = self;
         let guardians =
             guardians.iter().map(|name| format!("{name} alone may veto a payment or freeze the group"));
         let lifted = lifted.iter().map(|stop| format!("the veto or freeze {stop} is lifted"));
         let administrators = administrators.iter().map(|name| {
             format!("{name} alone may permanently cancel any payment, including a bridge's, and clear a halt")
         });
-        above.iter().map(ToString::to_string).chain(guardians).chain(lifted).chain(administrators).collect()
+        let people = guardians.chain(lifted).chain(administrators);
+        let reserve = reserve.iter().flat_map(ReserveRule::sentences);
+        above.iter().map(ToString::to_string).chain(people).chain(reserve).collect()
     }
 
     /// The approvers that a rule names.
@@ -113,7 +121,7 @@ impl Restrictions {
     /// # Errors
     /// The key of the first mistake, and what is wrong there.
     pub fn check(&self, approvers: &BTreeSet<&String>, deadline: u64) -> Result<(), (String, String)> {
-        let Self { above, guardians, lifted: _, administrators } = self;
+        let Self { above, guardians, lifted: _, administrators, reserve: _ } = self;
         let check_names = |key: String, names: &[String]| {
             let mut seen = BTreeSet::new();
             match names.iter().find(|name| !approvers.contains(name) || !seen.insert(*name)) {
@@ -173,10 +181,11 @@ impl fmt::Display for Above {
 
 impl BorshSerialize for Restrictions {
     fn serialize<W: io::Write>(&self, writer: &mut W) -> io::Result<()> {
-        let Self { above, guardians, lifted, administrators } = self.clone();
+        let Self { above, guardians, lifted, administrators, reserve } = self.clone();
         let rules = above.into_iter().map(Stored::Above).chain(guardians.into_iter().map(Stored::Guardian));
         let rules = rules.chain(lifted.into_iter().map(Stored::Lifted));
         let rules = rules.chain(administrators.into_iter().map(Stored::Administrator));
+        let rules = rules.chain(reserve.map(Stored::Reserve));
         BorshSerialize::serialize(&Vec::from_iter(rules), writer)
     }
 }
@@ -190,6 +199,7 @@ impl BorshDeserialize for Restrictions {
                 Stored::Guardian(name) => all.guardians.push(name),
                 Stored::Lifted(stop) => all.lifted.push(stop),
                 Stored::Administrator(name) => all.administrators.push(name),
+                Stored::Reserve(reserve) => all.reserve = Some(reserve),
             }
         }
         Ok(all)

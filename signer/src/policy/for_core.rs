@@ -23,17 +23,18 @@ use crate::handle::RuleNames;
 pub(crate) fn policy(file: &PolicyFile, group: &Group) -> Result<Policy, igra_tx::AddressError> {
     let default = Policy::default();
     let named = |(name, to): (&String, &String)| Ok((Script::of_address(group.network(), to)?, name.clone()));
+    let sources = file.sources_with_keys();
     Ok(Policy {
         amount_min: file.amount.min_sompi.unwrap_or(default.amount_min),
         amount_max: file.amount.max_sompi,
         volumes: file.volumes.iter().flat_map(|rule| volumes(rule, file)).collect(),
         allow: scripts(&file.destinations.allow, group)?,
-        sources: file.sources.iter().map(source).collect(),
+        sources: sources.iter().map(|(rule, _)| source(rule)).collect(),
         fee: fees(&file.fee),
         batch: batch(&file.batch),
         replace_after: file.fee.replace_after_ms.map_or(default.replace_after, Millis),
         internal: internal(file, group)?,
-        requests: file.sources.iter().filter_map(|source| requests(source, &file.approvers)).collect(),
+        requests: sources.iter().filter_map(|(rule, keys)| requests(rule, keys)).collect(),
         anyone: file.destinations.anyone,
         deny: scripts(&file.destinations.deny, group)?,
         exits: file.sources.iter().filter_map(|source| exits(source, &file.batch)).collect(),
@@ -150,7 +151,7 @@ fn fees(rule: &FeeRule) -> FeeLimits {
 
 #[cfg(test)]
 mod tests {
-    use igra_group::Sompi;
+    use igra_group::{ReserveRule, Sompi};
 
     use super::*;
     use crate::keys::test_keys::group;
@@ -172,6 +173,18 @@ mod tests {
     fn a_policy_that_names_no_destination_allows_none() {
         let policy = policy(&PolicyFile::default(), &group()).unwrap();
         assert!(policy.allow.is_empty());
+    }
+
+    #[test]
+    fn a_reserve_adds_a_source_for_its_refill_key() {
+        let mut file = PolicyFile::default();
+        file.restrictions.reserve =
+            Some(ReserveRule::new(String::new(), Vec::new(), 1, "key".to_owned(), Default::default()));
+
+        let (policy, source) = (policy(&file, &group()).unwrap(), SourceName("reserve".to_owned()));
+
+        assert!(policy.sources.contains_key(&source) && policy.people.is_empty());
+        assert_eq!(policy.requests[&source].approvers["refill"], ApproverKey::Schnorr("key".to_owned()));
     }
 
     #[test]

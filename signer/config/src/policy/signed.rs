@@ -10,7 +10,7 @@ use std::{
 use igra_group::{Digest, Group, GroupId, Network, tagged_hash};
 use serde::{Deserialize, Serialize};
 
-use super::{fail, no_doubles};
+use super::{fail, no_doubles, reserve};
 use crate::{Approver, ConfigError, Owners, PolicyFile, Problem, PublicKey, SharedSettings, load};
 
 /// The file beside the policy that a member with owners reads in its place.
@@ -130,7 +130,10 @@ impl SignedPolicy {
         mapping(&self.binding).keys().for_each(|key| drop(text.remove(key)));
         let rules = PolicyFile::parse(&file, serde_yaml::to_string(&text).expect(WRITABLE).as_bytes())?;
         let SharedSettings { network, address, .. } = &self.binding.settings;
-        rules.check_at(*network, address).map_err(|problem| Problem { file: file.clone(), ..problem })?;
+        rules
+            .check_at(*network, address)
+            .and_then(|()| reserve::check_refill_key(&rules, "policy owner", &self.form.owners.keys))
+            .map_err(|problem| Problem { file: file.clone(), ..problem })?;
         match rules.sources.iter().find(|source| source.trusts_ingress()) {
             Some(source) => {
                 let what = format!(
