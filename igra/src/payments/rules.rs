@@ -33,7 +33,11 @@ impl Rules {
 
     /// Why the policy does not allow a payment, with what to change.
     pub fn refusal(&self, recipient: &str, amount: Sompi) -> Option<String> {
-        let PolicyFile { destinations, amount: bounds, volumes, .. } = &self.policy;
+        let PolicyFile { destinations, amount: bounds, volumes, restrictions, .. } = &self.policy;
+        let reserve = restrictions.reserve.as_ref();
+        if reserve.is_some_and(|reserve| reserve.former_addresses.iter().any(|former| former == recipient)) {
+            return Some(format!("the policy forbids payments to {recipient} (reserve.formerAddresses)"));
+        }
         if destinations.deny.iter().any(|denied| denied == recipient) {
             return Some(format!("the policy forbids payments to {recipient} (destinations.deny)"));
         }
@@ -47,6 +51,9 @@ impl Rules {
         }
         if let Some(min) = bounds.min_sompi.filter(|min| amount < *min) {
             return Some(format!("{amount} is less than the policy allows: at least {min} (amount.min)"));
+        }
+        if reserve.is_some_and(|reserve| reserve.address == recipient) {
+            return None;
         }
         if let Some(max) = bounds.max_sompi.filter(|max| amount > *max) {
             return Some(format!("{amount} is more than the policy allows: at most {max} (amount.max)"));
@@ -66,6 +73,24 @@ impl Rules {
 mod tests {
     use super::*;
     use serde_json::json;
+
+    #[test]
+    fn the_reserve_has_no_maximum_and_a_former_one_is_not_paid() {
+        let policy: GroupPolicySpec = serde_json::from_value(json!({
+            "amount": {"max": "1"},
+            "destinations": {"anyone": true},
+            "reserve": {
+                "address": "new", "formerAddresses": ["old"], "owners": [], "threshold": 1, "refillKey": "",
+                "low": "1", "target": "2", "high": "3",
+            },
+        }))
+        .unwrap();
+        let refused = |to| Rules::of_resource("shop", &policy).refusal(to, Sompi::from_kas("5").unwrap());
+
+        assert_eq!(refused("new"), None);
+        assert!(refused("old").unwrap().contains("reserve.formerAddresses"));
+        assert!(refused("shop").unwrap().contains("amount.max"));
+    }
 
     #[test]
     fn the_refusal_names_the_rule() {

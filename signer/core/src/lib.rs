@@ -143,6 +143,7 @@ pub use reports::{
     open::{OpenEvents, OpenState},
     overview::{Excerpt, Overview},
     readiness::{PredecessorView, QuarantineView, SignedPolicyView, SuccessorView},
+    reserve::{Demand, ReserveView},
     sessions::SessionView,
 };
 pub use step::*;

@@ -91,6 +91,7 @@ impl<R: Rules> Coordinator<R> {
     fn make_baseline(&mut self) {
         if let Some(newest) = self.readiness.owned.as_ref().filter(|_| self.readiness.delay.is_some()) {
             self.policy.make_baseline(newest, self.setup.config, &mut self.out);
+            self.recall_spent();
         }
         self.turns.try_coins_again();
         self.turns.recheck_all();

@@ -12,7 +12,8 @@ impl<R: Rules> Coordinator<R> {
         for (place, event) in events.iter().enumerate().filter(|_| R::holds(Rule::Reserve)) {
             let known = self.events.sessions.get(event);
             let known = known.map(|session| VolumeEntry::of(&session.event, VolumeState::Reserved));
-            let known = known.or_else(|| self.policy.volumes.get(event));
+            // After a reorganisation, another transaction may pay the event to another recipient.
+            let known = known.or_else(|| self.policy.volumes.get(event).filter(|entry| !entry.is_exempt()));
             let entry = match (known, outputs.get(place)) {
                 (Some(known), Some(paid)) => {
                     VolumeEntry { amount: paid.amount, recipient: paid.script.clone(), ..known }

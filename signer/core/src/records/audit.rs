@@ -38,6 +38,7 @@ pub struct AuditEntry<'a> {
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 #[derive(IntoStaticStr, VariantNames)]
 #[strum(serialize_all = "snake_case")]
+#[expect(clippy::large_enum_variant, reason = "a box would change a released type")]
 pub enum AuditFact<'a> {
     /// These rules are in force from now on.
     Policy {

@@ -10,6 +10,9 @@ use crate::values::{Policy, PolicySignature, SourceName, UnixSeconds, VerifiedEv
 
 /// The source of a payment whose event this signer never saw. No source of a policy has this name.
 pub(crate) const UNKNOWN_SOURCE: SourceName = SourceName(String::new());
+/// Stands in for the source of a payment to the reserve that was in force when the chain accepted it. No request can
+/// name this source.
+const TO_RESERVE: &str = "\0reserve";
 
 /// The names of all sources, each with the member from which this signer has it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
@@ -53,6 +56,15 @@ impl VolumeEntry {
     pub(crate) fn of_unknown_event(paid: &Output) -> Self {
         let (amount, recipient) = (paid.amount, paid.script.clone());
         Self { amount, source: UNKNOWN_SOURCE, recipient, state: VolumeState::Reserved }
+    }
+
+    /// Keeps the payment out of volumes, even under a later policy that does not name its reserve.
+    pub(crate) fn exempt(&mut self) {
+        self.source = SourceName(TO_RESERVE.to_owned());
+    }
+
+    pub(crate) fn is_exempt(&self) -> bool {
+        self.source.0 == TO_RESERVE
     }
 
     pub(crate) fn has_source(&self) -> bool {

@@ -93,8 +93,7 @@ impl<R: Rules> Coordinator<R> {
 
     /// The volumes that have no room for the payment now, each with the time when it will have room.
     pub(crate) fn held_by(&self, event: &VerifiedEvent, now: UnixSeconds) -> Vec<HeldBy> {
-        let rules = self.policy.rules.volumes.iter().enumerate().filter(|(_, rule)| rule.concerns(event));
-        let held = rules.filter_map(|(place, rule)| {
+        let held = self.policy.rules.volumes_for(event).filter_map(|(place, rule)| {
             let used = self.policy.volumes.used(rule, event, &[], now);
             let over = used.saturating_add(event.payment.amount).checked_sub(rule.limit)?;
             let until = || self.policy.volumes.has_left(rule, event, over, now);

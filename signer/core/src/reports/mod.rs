@@ -14,5 +14,6 @@ pub mod inspect;
 pub(crate) mod open;
 pub(crate) mod overview;
 pub(crate) mod readiness;
+pub(crate) mod reserve;
 pub(crate) mod sessions;
 pub(crate) mod wallet;

@@ -12,10 +12,10 @@ use super::{
 };
 use crate::{InternalRules, RequestRules, SourceName, StoreWarnings};
 
-const DELAY: u64 = 900;
+pub(super) const DELAY: u64 = 900;
 const KAS: u64 = 100_000_000;
 
-fn deliver(signer: &mut Signer, serial: u8, policy: &Policy) {
+pub(super) fn deliver(signer: &mut Signer, serial: u8, policy: &Policy) {
     let Input::SignedPolicy { signature, file, stamp, rules, .. } =
         signed(OWNERS, serial, Some(policy.clone()))
     else {
@@ -29,7 +29,7 @@ fn deliver(signer: &mut Signer, serial: u8, policy: &Policy) {
 }
 
 /// A member whose baseline is this policy, with the serial 1.
-fn with_baseline(policy: &Policy) -> Signer {
+pub(super) fn with_baseline(policy: &Policy) -> Signer {
     let mut signer = Signer::with_policy(1, Q2, policy.clone());
     deliver(&mut signer, 1, policy);
     confirm(&mut signer, 1);
@@ -45,7 +45,7 @@ pub(super) fn restart(signer: &mut Signer, serial: u8, policy: &Policy) {
     signer.wallet(coins(signer));
 }
 
-fn pass(signer: &mut Signer, seconds: u64) {
+pub(super) fn pass(signer: &mut Signer, seconds: u64) {
     signer.now.utc.0 += seconds;
     signer.after(seconds * 1_000);
 }

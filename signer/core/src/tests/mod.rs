@@ -50,6 +50,7 @@ mod quarantine;
 mod raising;
 mod rate_limit;
 mod renaming;
+mod reserve;
 mod restoring;
 mod rulings;
 mod short_memory;

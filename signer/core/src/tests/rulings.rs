@@ -33,7 +33,7 @@ fn names(names: &[&str]) -> Vec<String> {
 }
 
 /// Above 3 KAS two of three people must say yes. Anna and Bo are guardians.
-fn guarded() -> Policy {
+pub(super) fn guarded() -> Policy {
     let person = |name: &str| Approver {
         name: name.to_owned(),
         scheme: ApproverScheme::Ed25519,
@@ -64,7 +64,7 @@ fn yes(signer: &Signer, name: &str, event: &VerifiedEvent) -> Input {
     ))
 }
 
-fn stop(signer: &Signer, name: &str, event: Option<&VerifiedEvent>) -> Ruling {
+pub(super) fn stop(signer: &Signer, name: &str, event: Option<&VerifiedEvent>) -> Ruling {
     let says = Says::Stop { time: UnixSeconds(1), reason: "laptop stolen".to_owned(), event: event.map(key) };
     ruling(&signer.group, name, says)
 }

@@ -22,7 +22,7 @@ impl<'a, R: Rules> Facts<'a, R> {
         if let Some(denial) = self.stop_of(&event.payment.event) {
             return Some(Verdict::Hold { denial, until: None });
         }
-        let lines = || self.lines_for(event.payment.amount);
+        let lines = || self.lines_for(&event.payment);
         let rule = |line: &Above| format!("above {}", line.amount.0);
         let lacks_answers = lines().find_map(|(policy, line)| {
             let given =
@@ -39,8 +39,10 @@ impl<'a, R: Rules> Facts<'a, R> {
     }
 
     /// The lines of `above` that a payment must meet, each with its policy.
-    pub(crate) fn lines_for(&self, amount: Sompi) -> impl Iterator<Item = (&'a Policy, &'a Above)> {
-        let policies = self.policies().filter(|_| R::holds(Rule::Above));
+    pub(crate) fn lines_for(&self, payment: &Payment) -> impl Iterator<Item = (&'a Policy, &'a Above)> {
+        let (amount, recipient) = (payment.amount, &payment.recipient);
+        let policies =
+            self.policies().filter(move |policy| R::holds(Rule::Above) && !policy.is_reserve(recipient));
         policies.flat_map(move |policy| policy.restrictions.lines_for(amount).map(move |line| (policy, line)))
     }
 

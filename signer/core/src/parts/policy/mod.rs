@@ -1,6 +1,7 @@
 //! The policy in force, and the payments that count against its volumes.
 
 pub(crate) mod baseline;
+mod reserve;
 pub(crate) mod spending;
 pub(crate) mod sums;
 pub(crate) mod verdict;

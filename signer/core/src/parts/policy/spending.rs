@@ -41,11 +41,14 @@ impl PolicyInForce {
     pub(crate) fn spend(
         &mut self,
         event: EventKey,
-        entry: VolumeEntry,
+        mut entry: VolumeEntry,
         daa_score: u64,
         archive: &mut Archive,
         out: &mut Out,
     ) {
+        if self.both().all(|policy| policy.is_reserve(&entry.recipient)) {
+            entry.exempt();
+        }
         self.release(&event, out);
         out.write(archive.keep(Row::paid(daa_score, &event, &entry)));
         self.volumes.insert(event, entry, daa_score);
@@ -95,7 +98,8 @@ impl PolicyInForce {
         archive: &mut Archive,
         out: &mut Out,
     ) {
-        if let Some(spent) = archive.get::<VolumeEntry>(Family::Paid, &paid_key(daa_score, event)) {
+        let spent = archive.get::<VolumeEntry>(Family::Paid, &paid_key(daa_score, event));
+        if let Some(spent) = spent.filter(|spent| !spent.is_exempt()) {
             let entry = VolumeEntry { source, ..spent };
             out.write(archive.keep(Row::paid(daa_score, event, &entry)));
             self.volumes.insert(*event, entry, daa_score);
@@ -130,10 +134,12 @@ impl PolicyInForce {
         let since = self.counted_since(tip);
         let without =
             self.both().flat_map(|policy| &policy.volumes).all(|rule| rule.scope != VolumeScope::Destination);
-        if since >= self.volumes.since && self.volumes.without_destinations == without {
+        let reserves = self.reserves();
+        let counts_alike = self.volumes.without_destinations == without && self.volumes.reserves == reserves;
+        if since >= self.volumes.since && counts_alike {
             return self.volumes.forget_before(since);
         }
-        self.volumes.begin_again(since, without);
+        self.volumes.begin_again(since, without, reserves);
         for (key, entry) in archive.all_after(Family::Paid, Some(paid_key(since, &FIRST_EVENT))) {
             let (accepted, event) = paid_place(&key);
             if self.volumes.reserved(&event).is_none() {

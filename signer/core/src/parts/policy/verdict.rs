@@ -18,10 +18,17 @@ impl Policy {
         beside: &[(EventKey, VolumeEntry)],
         now: UnixSeconds,
     ) -> Verdict {
-        match self.source(event).or_else(|| self.amount(event)).or_else(|| self.destination(event)) {
+        let denial = self.source(event).or_else(|| self.amount(event)).or_else(|| self.destination(event));
+        match denial.or_else(|| self.denial_by_reserve(event)) {
             Some(denial) => Verdict::Deny { denial },
             None => self.volume(event, volumes, beside, now),
         }
+    }
+
+    /// The volumes that limit a payment, each with its place.
+    pub(crate) fn volumes_for(&self, event: &VerifiedEvent) -> impl Iterator<Item = (usize, &Volume)> {
+        let is_limited = !self.is_reserve(&event.payment.recipient);
+        self.volumes.iter().enumerate().filter(move |(_, rule)| is_limited && rule.concerns(event))
     }
 
     fn source(&self, event: &VerifiedEvent) -> Option<Denial> {
@@ -43,7 +50,8 @@ impl Policy {
         if amount < self.amount_min {
             return Some(Denial::new(DenialCode::AmountBelowMin, "amount.min", amount, self.amount_min));
         }
-        let max = self.amount_max.filter(|max| amount > *max)?;
+        let max =
+            self.amount_max.filter(|max| amount > *max && !self.is_reserve(&event.payment.recipient))?;
         Some(Denial::new(DenialCode::AmountAboveMax, "amount.max", amount, max))
     }
 
@@ -58,7 +66,7 @@ impl Policy {
                 "no address of that list",
             ));
         }
-        let allowed = self.anyone || self.allow.contains(recipient);
+        let allowed = self.anyone || self.allow.contains(recipient) || self.is_surplus(event);
         let list = || format!("{} listed", self.allow.len());
         (!allowed)
             .then(|| Denial::new(DenialCode::DestinationNotAllowed, "destinations.allow", shown(), list()))
@@ -72,7 +80,7 @@ impl Policy {
         now: UnixSeconds,
     ) -> Verdict {
         let mut hold = None;
-        for rule in self.volumes.iter().filter(|rule| rule.concerns(event)) {
+        for (_, rule) in self.volumes_for(event) {
             let used = volumes.used(rule, event, beside, now);
             let total = used.checked_add(event.payment.amount);
             if total.is_some_and(|total| total <= rule.limit) {

@@ -28,6 +28,8 @@ pub(crate) struct Volumes {
     quarters: BTreeMap<u64, u64>,
     /// No rule counts by destination. There may be as many destinations as payments, so their sums are left out then.
     pub(super) without_destinations: bool,
+    /// Payments to these recipients are in no sum.
+    pub(super) reserves: BTreeSet<Script>,
     /// Payments that were accepted before this DAA score are not in memory.
     pub(super) since: u64,
     /// Up to this DAA score, spent payments were deleted from the store since the start.
@@ -43,6 +45,7 @@ struct Part {
     state: VolumeState,
     /// The DAA score at which it was accepted, if it is spent.
     accepted: u64,
+    is_summed: bool,
 }
 
 impl Volumes {
@@ -102,8 +105,16 @@ impl Volumes {
             }
             self.spent.insert((accepted, event));
         }
-        let (source, recipient) = self.open.add(entry, !self.without_destinations);
-        self.parts.insert(event, Part { amount, source, recipient, state, accepted });
+        let is_summed = self.counts(&entry);
+        let (source, recipient) = match is_summed {
+            true => self.open.add(entry, !self.without_destinations),
+            false => (Arc::new(entry.source), Arc::new(entry.recipient)),
+        };
+        self.parts.insert(event, Part { amount, source, recipient, state, accepted, is_summed });
+    }
+
+    fn counts(&self, entry: &VolumeEntry) -> bool {
+        !entry.is_exempt() && !self.reserves.contains(&entry.recipient)
     }
 
     pub(crate) fn remove(&mut self, event: &EventKey) {
@@ -113,14 +124,16 @@ impl Volumes {
     fn take(&mut self, event: &EventKey) -> Option<Part> {
         let part = self.parts.remove(event)?;
         self.spent.remove(&(part.accepted, *event));
-        self.open.take(part.amount, part.state, &part.source, &part.recipient);
+        if part.is_summed {
+            self.open.take(part.amount, part.state, &part.source, &part.recipient);
+        }
         Some(part)
     }
 
     /// Keeps only the sums of a payment, because it is final or unloaded.
     pub(crate) fn end(&mut self, event: &EventKey) {
         let Some(VolumeState::Spent { at }) = self.parts.get(event).map(|part| part.state) else { return };
-        let Some(part) = self.take(event) else { return };
+        let Some(part) = self.take(event).filter(|part| part.is_summed) else { return };
         self.ended.add(part.entry(), !self.without_destinations);
         let last = self.quarters.entry(quarter_of(at.0)).or_default();
         *last = part.accepted.max(*last);
@@ -129,7 +142,9 @@ impl Volumes {
     /// Undoes [`Self::end`], so that the payment can be changed or taken back.
     pub(super) fn reopen(&mut self, event: EventKey, entry: VolumeEntry, accepted: u64) {
         if !self.parts.contains_key(&event) {
-            self.ended.take(entry.amount, entry.state, &entry.source, &entry.recipient);
+            if self.counts(&entry) {
+                self.ended.take(entry.amount, entry.state, &entry.source, &entry.recipient);
+            }
             self.insert(event, entry, accepted);
         }
     }
@@ -143,7 +158,9 @@ impl Volumes {
         now: UnixSeconds,
     ) -> Sompi {
         let key = &event.payment.event;
-        let counts = |entry: &VolumeEntry| rule.adds(entry, event) && rule.window.reaches(entry.state, now);
+        let counts = |entry: &VolumeEntry| {
+            self.counts(entry) && rule.adds(entry, event) && rule.window.reaches(entry.state, now)
+        };
         let start = rule.window.start(now);
         let all: u128 =
             self.counted(&rule.scope, &event.payment.recipient).map(|sums| sums.since(start)).sum();
@@ -172,9 +189,9 @@ impl Volumes {
     }
 
     /// Begins anew with the reserved payments. The spent ones have to be read again.
-    pub(crate) fn begin_again(&mut self, since: u64, without_destinations: bool) {
+    pub(crate) fn begin_again(&mut self, since: u64, without_destinations: bool, reserves: BTreeSet<Script>) {
         let (parts, stored_since) = (std::mem::take(&mut self.parts), self.stored_since);
-        *self = Self { since, stored_since, without_destinations, ..Self::default() };
+        *self = Self { since, stored_since, without_destinations, reserves, ..Self::default() };
         for (event, part) in parts.into_iter().filter(|(_, part)| part.state == VolumeState::Reserved) {
             self.insert(event, part.entry(), 0);
         }

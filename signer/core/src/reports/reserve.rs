@@ -1,0 +1,73 @@
+//! Shows which reserve is in force, which one waits for a timelock, and how much the waiting payments need.
+
+use igra_group::ReserveRule;
+
+use crate::{coordinator::Coordinator, prelude::*};
+
+/// The reserves of the newest policy and the baseline.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct ReserveView {
+    /// The reserve to watch and to refill from. During a timelock it is the baseline's, so that a new policy can neither
+    /// raise the marks nor silence the alerts at once.
+    pub in_force: Option<ReserveRule>,
+    /// The reserve of the newest policy, if it differs.
+    pub pending: Option<ReserveRule>,
+    /// The smallest surplus that both policies allow. None if they allow no surplus.
+    pub least_surplus: Option<Sompi>,
+}
+
+/// What the allowed requests without an accepted transaction ask for. Payments to the reserve are left out.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct Demand {
+    /// The most that the group's UTXOs can pay, after fees and without dust.
+    pub payable: Sompi,
+    /// The sum of the requests that do not exceed that amount.
+    pub affordable: Sompi,
+    /// The amount and the deadline of each other request.
+    pub larger: Vec<(Sompi, Option<UnixSeconds>)>,
+}
+
+impl<R: Rules> Coordinator<R> {
+    /// See [`ReserveView`].
+    pub fn reserve(&self) -> ReserveView {
+        let newest = &self.policy.rules;
+        let is_trusted = self.policy.baseline.is_some() || !self.readiness.awaits_policy();
+        let in_force =
+            self.policy.earlier().unwrap_or(newest).restrictions.reserve.as_ref().filter(|_| is_trusted);
+        let pending = newest.restrictions.reserve.as_ref().filter(|reserve| Some(*reserve) != in_force);
+        ReserveView {
+            in_force: in_force.cloned(),
+            pending: pending.cloned(),
+            least_surplus: in_force.and_then(|reserve| self.least_surplus(&reserve.address)),
+        }
+    }
+
+    /// See [`Demand`]. Each request counts with the verdict of its last check.
+    pub fn demand(&self, reserve: &Script) -> Demand {
+        let payable = self.chain.funds_now(&self.setup.group).everything;
+        let mut demand = Demand { payable, ..Demand::default() };
+        for session in self.events.waiting.iter().filter_map(|event| self.events.sessions.get(event)) {
+            let Payment { recipient, amount, .. } = &session.event.payment;
+            if session.verdict != Some(Verdict::Allow) || recipient == reserve {
+                continue;
+            }
+            if *amount <= payable {
+                demand.affordable = demand.affordable.saturating_add(*amount);
+            } else {
+                demand.larger.push((*amount, self.facts().deadline_of(&session.event, session.dates())));
+            }
+        }
+        demand
+    }
+
+    fn least_surplus(&self, address: &str) -> Option<Sompi> {
+        let script = Script::of_address(self.setup.group.network(), address).ok()?;
+        self.policy.both().try_fold(Sompi::ZERO, |least, policy| {
+            let reserve = policy.restrictions.reserve.as_ref()?;
+            let is_payable = reserve.address == address && !policy.deny.contains(&script);
+            is_payable.then(|| least.max(reserve.least_surplus()).max(policy.amount_min))
+        })
+    }
+}
