@@ -41,7 +41,10 @@ impl Rules {
         if destinations.deny.iter().any(|denied| denied == recipient) {
             return Some(format!("the policy forbids payments to {recipient} (destinations.deny)"));
         }
-        if !destinations.anyone && destinations.allow.iter().all(|allowed| allowed != recipient) {
+        let is_reserve = reserve.is_some_and(|reserve| reserve.address == recipient);
+        if (is_reserve || !destinations.anyone)
+            && destinations.allow.iter().all(|allowed| allowed != recipient)
+        {
             return Some(format!("the policy does not allow payments to {recipient} (destinations.allow)"));
         }
         if amount < SMALLEST_PAYMENT {
@@ -52,7 +55,7 @@ impl Rules {
         if let Some(min) = bounds.min_sompi.filter(|min| amount < *min) {
             return Some(format!("{amount} is less than the policy allows: at least {min} (amount.min)"));
         }
-        if reserve.is_some_and(|reserve| reserve.address == recipient) {
+        if is_reserve {
             return None;
         }
         if let Some(max) = bounds.max_sompi.filter(|max| amount > *max) {
@@ -75,10 +78,10 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn the_reserve_has_no_maximum_and_a_former_one_is_not_paid() {
+    fn a_listed_reserve_has_no_maximum_and_a_former_one_is_not_paid() {
         let policy: GroupPolicySpec = serde_json::from_value(json!({
             "amount": {"max": "1"},
-            "destinations": {"anyone": true},
+            "destinations": {"allow": ["new", "old", "shop"]},
             "reserve": {
                 "address": "new", "formerAddresses": ["old"], "owners": [], "threshold": 1, "refillKey": "",
                 "low": "1", "target": "2", "high": "3",
@@ -90,6 +93,9 @@ mod tests {
         assert_eq!(refused("new"), None);
         assert!(refused("old").unwrap().contains("reserve.formerAddresses"));
         assert!(refused("shop").unwrap().contains("amount.max"));
+        let mut open = Rules::of_resource("shop", &policy);
+        (open.policy.destinations.anyone, open.policy.destinations.allow) = (true, Vec::new());
+        assert!(open.refusal("new", SMALLEST_PAYMENT).unwrap().contains("destinations.allow"));
     }
 
     #[test]

@@ -69,7 +69,7 @@ impl PolicyFile {
     }
 
     fn restrictions_loosen(&self, old: &Self) -> Vec<String> {
-        let Restrictions { above, guardians, lifted, administrators, reserve } = &self.restrictions;
+        let Restrictions { above, guardians, lifted, administrators, reserve: _ } = &self.restrictions;
         let (before, guardians) = (&old.restrictions, self.keys(guardians));
         let is_kept = |line: &Above| {
             let mut wider = above.iter().filter(|new| new.amount.0 <= line.amount.0);
@@ -97,7 +97,7 @@ impl PolicyFile {
             .chain(promoted.map(|name| {
                 format!("{name} becomes a policy administrator, who can cancel payments and clear a halt")
             }))
-            .chain(super::reserve::loosens(reserve.as_ref(), before.reserve.as_ref()))
+            .chain(super::reserve::loosens(self, old))
             .collect()
     }
 

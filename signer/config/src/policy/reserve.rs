@@ -99,17 +99,23 @@ pub(super) fn check_refill_key(policy: &PolicyFile, role: &str, people: &[Approv
     }
 }
 
-/// One sentence for each way in which the new block is looser than the old one.
-pub(super) fn loosens(new: Option<&ReserveRule>, old: Option<&ReserveRule>) -> Vec<String> {
-    let mut found = Vec::new();
+/// One sentence for each way in which the new policy's reserve is looser than the old one.
+pub(super) fn loosens(new: &PolicyFile, old: &PolicyFile) -> Vec<String> {
+    let opened = open_reserve(new).filter(|address| open_reserve(old) != Some(*address));
+    let mut found =
+        Vec::from_iter(opened.map(|to| format!("every source may pay the reserve {to} without any limit")));
+    let (new, old) = (new.restrictions.reserve.as_ref(), old.restrictions.reserve.as_ref());
     match (new, old) {
         (Some(new), Some(old)) if new.address == old.address => found.extend(marks_loosen(new, old)),
         (_, _) => {
             found.extend(new.map(|new| {
                 let (address, threshold, owners) = (&new.address, new.threshold, new.owners.join(", "));
+                let recovery =
+                    new.recovery.map(|it| format!(" ({} after a lock of {})", it.threshold, it.after));
+                let recovery = recovery.unwrap_or_default();
                 format!(
                     "all funds may move to the new reserve {address} without any limit, and {threshold} of \
-                     these keys can take them: {owners}"
+                     these keys can take them{recovery}: {owners}"
                 )
             }));
             found.extend(old.map(|old| {
@@ -122,6 +128,12 @@ pub(super) fn loosens(new: Option<&ReserveRule>, old: Option<&ReserveRule>) -> V
     let dropped =
         former_unknown_to(old, new).map(|to| format!("{to} is no longer denied as a former reserve"));
     found.into_iter().chain(added).chain(dropped).collect()
+}
+
+/// The reserve address, if `destinations.allow` lists it.
+fn open_reserve(policy: &PolicyFile) -> Option<&String> {
+    let address = &policy.restrictions.reserve.as_ref()?.address;
+    policy.destinations.allow.contains(address).then_some(address)
 }
 
 fn marks_loosen(new: &ReserveRule, old: &ReserveRule) -> Vec<String> {

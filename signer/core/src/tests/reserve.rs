@@ -56,12 +56,12 @@ fn without_a_reserve_a_source_of_that_name_is_like_any_other() {
 }
 
 #[test]
-fn another_source_pays_the_reserve_only_if_the_destinations_allow_it() {
+fn another_source_pays_the_reserve_only_if_the_policy_lists_its_address() {
     let event = request("test", script(OLD), 8 * KAS);
     let under = |policy| objection(&Signer::with_policy(1, Q2, policy), &event);
     assert_eq!(under(keeping(OLD, &[])), None);
     assert_eq!(
-        under(Policy { allow: [].into(), ..keeping(OLD, &[]) }),
+        under(Policy { allow: [].into(), anyone: true, ..keeping(OLD, &[]) }),
         Some(DenialCode::DestinationNotAllowed)
     );
 }

@@ -101,10 +101,17 @@ fn each_looser_reserve_is_named() {
     let replaced = policy(edited(|it| {
         it.former_addresses.push(std::mem::replace(&mut it.address, "new".to_owned()));
     }));
+    let mut open = usual.clone();
+    open.destinations.allow.push(block().address);
     for (new, old, expected) in [
+        (&open, &usual, vec!["may be paid", "every source may pay the reserve"]),
         (&usual, &usual, vec![]),
         (&policy(edited(|it| it.low = kas(5))), &usual, vec![]),
-        (&usual, &without, vec!["without any limit, and 2 of these keys can take them"]),
+        (
+            &usual,
+            &without,
+            vec!["without any limit, and 2 of these keys can take them (1 after a lock of 13s)"],
+        ),
         (&without, &usual, vec!["is no longer watched"]),
         (&replaced, &usual, vec!["the new reserve new", "is no longer watched"]),
         (&higher, &usual, vec!["high rises from 50 KAS to 60 KAS"]),

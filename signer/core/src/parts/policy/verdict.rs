@@ -66,7 +66,9 @@ impl Policy {
                 "no address of that list",
             ));
         }
-        let allowed = self.anyone || self.allow.contains(recipient) || self.is_surplus(event);
+        // Nothing limits payments to the reserve, so `anyone` would let any approver's key empty the group into it.
+        let is_anyone = self.anyone && !self.is_reserve(recipient);
+        let allowed = is_anyone || self.allow.contains(recipient) || self.is_surplus(event);
         let list = || format!("{} listed", self.allow.len());
         (!allowed)
             .then(|| Denial::new(DenialCode::DestinationNotAllowed, "destinations.allow", shown(), list()))
