@@ -39,6 +39,11 @@ pub fn reserve(parameters: &Parameters, cold: &Script) -> Vec<u8> {
 
 pub fn cold(parameters: &Parameters) -> Vec<u8> {
     let mut script = Builder::default();
+    // The dropped values give each reserve its own cold address. Otherwise a take, such as the rehearsal of a new reserve,
+    // would include the locked funds of every reserve with the same owners.
+    script.address(&parameters.group).key(&parameters.refill_key).ops([Op2Drop]);
+    script.number(parameters.share.basis_points()).number(parameters.window_daa).ops([Op2Drop]);
+    script.number(parameters.max_fee.0).ops([OpDrop]);
     script.ops([OpIf]).number(parameters.threshold.into()).ops([OpElse]);
     match parameters.recovery {
         Some(it) => script.number(it.after_daa).ops([OpCheckSequenceVerify]).number(it.threshold.into()),
@@ -72,11 +77,16 @@ impl Builder {
         self
     }
 
+    fn key(&mut self, key: &MemberKey) -> &mut Self {
+        self.0.add_data(key.as_bytes()).expect(FITS);
+        self
+    }
+
     /// The threshold is already on the stack.
     fn multisig<'a>(&mut self, keys: impl IntoIterator<Item = &'a MemberKey>) -> &mut Self {
         let keys = Vec::from_iter(keys);
         for key in &keys {
-            self.0.add_data(key.as_bytes()).expect(FITS);
+            self.key(key);
         }
         self.number(keys.len() as u64).ops([OpCheckMultiSig])
     }

@@ -25,7 +25,7 @@ use crate::{
 
 struct World {
     reserve: Reserve,
-    /// Has the same group and cold address.
+    /// Has the same group and keys.
     twin: Reserve,
     /// The redeem script of a deposit address. Its UTXOs are always spent as forwards.
     deposit: Vec<u8>,

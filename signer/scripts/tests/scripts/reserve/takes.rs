@@ -26,7 +26,7 @@ fn any_two_owners_take_everything_from_both_addresses() {
     utxos.iter_mut().step_by(2).for_each(|utxo| utxo.script = reserve.cold_script().clone());
     let plan = reserve.take(&utxos, NOW, &destination(), FeeRate::new(1));
     assert_eq!(plan.spends.iter().map(|spend| spend.total().0).sum::<u64>(), 2 * COIN + 6 * KAS);
-    assert_eq!([plan.spends[0].fee().0, plan.spends[1].fee().0], [381_400, 419_600]);
+    assert_eq!([plan.spends[0].fee().0, plan.spends[1].fee().0], [389_800, 419_600]);
 
     for owners in [vec![1, 2], vec![3, 1], vec![2, 3, 1]] {
         let file = signed(&reserve, plan.spends.clone(), &owners);
@@ -56,7 +56,7 @@ fn one_owner_recovers_only_the_old_utxos_of_the_cold_address() {
     (utxos[0].daa_score, utxos[1].daa_score, utxos[2].script) =
         (NOW - 130, NOW - 129, reserve.script().clone());
     let plan = reserve.recover(&utxos, NOW, &destination(), lowest_rate()).unwrap();
-    assert_eq!((plan.spends.len(), plan.spends[0].fee().0, &plan.immature[..]), (1, 374_800, &utxos[1..2]));
+    assert_eq!((plan.spends.len(), plan.spends[0].fee().0, &plan.immature[..]), (1, 383_200, &utxos[1..2]));
 
     for owners in [vec![3], vec![2, 1]] {
         let file = signed(&reserve, plan.spends.clone(), &owners);
@@ -101,13 +101,30 @@ fn a_changed_timelock_is_refused() {
 #[test]
 fn a_file_for_something_else_is_refused_even_if_it_has_the_same_keys() {
     assert_eq!(example(4).check(&parse(TAKE)), Err(TakeError::OtherOwners));
-    assert_eq!(changed(&frozen(), |it| it.window_daa += 1).check(&parse(TAKE)), Err(TakeError::Foreign(2)));
+    assert_eq!(changed(&frozen(), |it| it.window_daa += 1).check(&parse(TAKE)), Err(TakeError::Foreign(1)));
     assert_eq!(
         changed(&frozen(), |it| it.recovery = None).check(&parse(RECOVERY)),
         Err(TakeError::Foreign(1))
     );
     assert_eq!(frozen().check(&parse(RESCUE)), Err(TakeError::Foreign(1)));
     assert_eq!(rescue::check(&parse(TAKE)), Err(RescueError::NotADeposit(1)));
+}
+
+#[test]
+fn a_take_leaves_the_locked_funds_of_the_same_owners_other_reserves() {
+    let reserve = example(3);
+    let others = [
+        changed(&reserve, |it| it.group = example(4).script().clone()),
+        changed(&reserve, |it| it.refill_key = super::attempts::public(99)),
+        changed(&reserve, |it| it.share = super::share(501)),
+        changed(&reserve, |it| it.window_daa += 1),
+        changed(&reserve, |it| it.max_fee.0 += 1),
+    ];
+
+    for other in others {
+        let plan = reserve.take(&coins(other.cold_script(), &[COIN]), NOW, &destination(), lowest_rate());
+        assert!(plan.spends.is_empty(), "{}", other.to_json());
+    }
 }
 
 #[test]
