@@ -57,6 +57,7 @@ fn the_edges_of_the_signer_know_neither_its_loop_nor_its_start() {
     let layers: &[&[&str]] = &[
         &["exit", "date", "disk", "log", "memory", "metrics", "watched_file"],
         &["store", "chain", "gossip", "audit", "books"],
+        &["reserve"],
         &["error", "handle", "health", "policy"],
         &["api"],
         &["runtime"],
@@ -70,8 +71,21 @@ fn the_edges_of_the_signer_know_neither_its_loop_nor_its_start() {
 #[test]
 fn nothing_in_igra_uses_a_command() {
     let imports = of("igra");
-    let shared =
-        ["approvals", "backup", "cluster", "connect", "keys", "payments", "policy", "terminal", "web"];
+    let shared = [
+        "approvals",
+        "backup",
+        "cluster",
+        "connect",
+        "kaspad",
+        "keys",
+        "offline",
+        "payments",
+        "policy",
+        "service",
+        "terminal",
+        "wallet",
+        "web",
+    ];
 
     assert_eq!(upward(&imports, &[&shared, &["commands"]]), NONE);
     assert_eq!(between_children(&imports, "commands"), NONE);
