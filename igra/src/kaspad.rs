@@ -5,13 +5,13 @@ mod utxo_stream;
 use std::{sync::Arc, time::Duration};
 
 use anyhow::{Context, Result, ensure};
-use clap::Args;
+use clap::{Args, value_parser};
 use igra_group::Network;
 use igra_tx::{Coin, FeeRate, MINIMUM_SOMPI_PER_GRAM, Script};
 use kaspa_consensus_core::{Hash, tx::Transaction};
 use kaspa_grpc_client::GrpcClient;
 use kaspa_rpc_core::{
-    GetVirtualChainFromBlockResponse, RpcBlock, RpcResult, RpcTransaction, api::rpc::RpcApi,
+    GetVirtualChainFromBlockResponse, RpcAddress, RpcBlock, RpcResult, RpcTransaction, api::rpc::RpcApi,
     notify::mode::NotificationMode,
 };
 use tokio::{sync::Mutex, time::timeout};
@@ -28,6 +28,14 @@ pub struct NodeFlags {
     /// A Kaspa node that runs with --utxoindex. Repeat it for spare nodes: the first usable one is chosen
     #[arg(long, required = true, value_name = "GRPC://HOST:PORT", value_parser = grpc_url)]
     node: Vec<String>,
+}
+
+/// The fee rate of the transactions that a command builds.
+#[derive(Args, Debug)]
+pub struct FeeRateFlag {
+    /// The fee rate in sompi per gram [default: the Kaspa node's estimate]
+    #[arg(long, value_name = "SOMPI", value_parser = value_parser!(u64).range(MINIMUM_SOMPI_PER_GRAM..))]
+    fee_rate: Option<u64>,
 }
 
 /// A connection to a Kaspa node. It does not reconnect.
@@ -89,6 +97,15 @@ impl NodeFlags {
     }
 }
 
+impl FeeRateFlag {
+    pub async fn or_estimate(&self, node: &Kaspad) -> Result<FeeRate> {
+        match self.fee_rate {
+            Some(rate) => Ok(FeeRate::new(rate)),
+            None => node.fee_rate().await,
+        }
+    }
+}
+
 impl Kaspad {
     /// The DAA score of the virtual block. Fails as [`NodeFlags::connect`] does.
     pub async fn daa_score(&self) -> Result<u64> {
@@ -132,6 +149,15 @@ impl Kaspad {
         }
         *kept = Some(stream);
         Ok(())
+    }
+
+    /// The transactions in the mempool that spend from an address.
+    pub async fn mempool(&self, script: &Script) -> Result<Vec<Transaction>> {
+        let address = script.to_address(self.network).context("a script has no address")?;
+        let addresses = vec![RpcAddress::try_from(address.as_str())?];
+        let response = self.client.get_mempool_entries_by_addresses(addresses, false, false);
+        let entries = self.call("read the mempool", response).await?.into_iter().flat_map(|it| it.sending);
+        Ok(entries.map(|entry| Transaction::try_from(entry.transaction)).collect::<RpcResult<_>>()?)
     }
 
     /// The chain block so many blocks before the last one, or the oldest one that the Kaspa node has.
@@ -179,6 +205,14 @@ impl Kaspad {
         self.hand_in(response).await
     }
 
+    /// Submits a transaction, as a replacement if it conflicts with one in the mempool.
+    pub async fn submit_or_replace(&self, transaction: &Transaction) -> Result<Submitted> {
+        match self.submit(transaction).await? {
+            Submitted::Conflict => self.replace(transaction).await,
+            other => Ok(other),
+        }
+    }
+
     /// Ends the client's tasks, which would outlive a connection that is only dropped.
     pub async fn close(self) {
         let _ = timeout(TIMEOUT, self.client.disconnect()).await;
@@ -195,6 +229,18 @@ impl Kaspad {
     async fn call<T>(&self, task: &str, response: impl Future<Output = RpcResult<T>>) -> Result<T> {
         let failed = || format!("could not {task} at the Kaspa node {}", self.url);
         timeout(TIMEOUT, response).await.with_context(failed)?.with_context(failed)
+    }
+}
+
+impl Submitted {
+    /// Why the Kaspa node does not have the transaction.
+    pub fn rejection(self) -> Option<String> {
+        match self {
+            Self::Known => None,
+            Self::Conflict => Some("another transaction in the mempool spends the same UTXO".to_owned()),
+            Self::Orphan => Some("another transaction has just spent one of its UTXOs".to_owned()),
+            Self::Rejected(reason) => Some(reason),
+        }
     }
 }
 

@@ -7,14 +7,20 @@ use std::{
 };
 
 use anyhow::{Context, Result, ensure};
+use igra_config::text;
 use igra_scripts::signing::{MAX_BYTES, SigningFile};
 
 pub fn read(path: &Path) -> Result<SigningFile> {
+    SigningFile::parse(read_text(path, MAX_BYTES)?.as_bytes()).with_context(|| path.display().to_string())
+}
+
+/// Reads a file that people carry between machines, where an editor may have changed its encoding.
+pub fn read_text(path: &Path, max_bytes: usize) -> Result<String> {
     let mut bytes = Vec::new();
     File::open(path)
-        .and_then(|file| file.take(MAX_BYTES as u64).read_to_end(&mut bytes))
+        .and_then(|file| file.take(max_bytes as u64).read_to_end(&mut bytes))
         .with_context(|| format!("could not read {}", path.display()))?;
-    SigningFile::parse(&bytes).with_context(|| path.display().to_string())
+    Ok(text::decode(&bytes).into_owned())
 }
 
 /// Reads copies of one file, and collects their signatures.

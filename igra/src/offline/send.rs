@@ -2,21 +2,39 @@
 
 use std::{
     collections::{BTreeMap, BTreeSet},
+    path::PathBuf,
     time::Duration,
 };
 
-use anyhow::Result;
-use igra_config::text::plural;
+use anyhow::{Result, ensure};
+use clap::Args;
+use igra_config::text::{plural, visible};
 use igra_group::Sompi;
-use igra_scripts::signing::{Input, Spend};
+use igra_scripts::signing::{Input, SigningFile, Spend};
 use igra_tx::{Outpoint, Script, TransactionId, kaspa};
 use kaspa_consensus_core::tx::Transaction;
 use serde::Serialize;
+use serde_json::json;
 
 use crate::{
-    kaspad::{Kaspad, Submitted},
-    terminal::Progress,
+    kaspad::{Kaspad, NodeFlags},
+    terminal::{Output, Progress},
 };
+
+/// The arguments of a command that sends a signing file.
+#[derive(Args, Debug)]
+pub struct SendFlags {
+    /// The signing file, or several copies of it with different signatures
+    #[arg(value_name = "FILE", required = true)]
+    files: Vec<PathBuf>,
+    #[command(flatten)]
+    kaspad: NodeFlags,
+    /// How long to wait for the chain to accept the transactions
+    #[arg(long, value_name = "TIME", default_value = "2m")]
+    timeout: humantime::Duration,
+    #[arg(long, value_enum, default_value_t)]
+    output: Output,
+}
 
 /// What became of one transaction.
 #[derive(Debug, Serialize)]
@@ -38,8 +56,33 @@ pub enum Outcome {
     },
 }
 
+impl SendFlags {
+    /// The signing file, with the signatures of all its copies.
+    pub fn read(&self) -> Result<SigningFile> {
+        super::file::read_copies(&self.files)
+    }
+
+    /// Prints the outcome of each transaction, and fails if one is rejected. Returns the Kaspa node that it used too.
+    pub async fn send(&self, file: &SigningFile) -> Result<(Vec<Sent>, Kaspad)> {
+        let signed = Vec::from_iter(file.spends().iter().zip(file.transactions()?));
+        let node = self.kaspad.connect(file.wallet().network()).await?;
+        let sent = send(&node, &signed, *self.timeout, &Progress::new()).await?;
+        match self.output {
+            Output::Json => println!("{}", json!({"transactions": sent})),
+            Output::Text => sent.iter().for_each(print),
+        }
+        let rejected = sent.iter().filter(|it| matches!(it.outcome, Outcome::Rejected { .. })).count();
+        ensure!(
+            rejected == 0,
+            "{} rejected. Send the file again if the cause is temporary, or prepare a new file for the remaining UTXOs",
+            plural(rejected, "transaction was", "transactions were")
+        );
+        Ok((sent, node))
+    }
+}
+
 /// Submits each transaction whose UTXOs are unspent, and waits until those UTXOs are spent.
-pub async fn send(
+async fn send(
     node: &Kaspad,
     signed: &[(&Spend, Transaction)],
     timeout: Duration,
@@ -91,16 +134,7 @@ async fn submit(
     {
         return Ok(Some(format!("the UTXO {} is spent, or does not hold {}", input.outpoint, input.amount)));
     }
-    let submitted = match node.submit(transaction).await? {
-        Submitted::Conflict => node.replace(transaction).await?,
-        other => other,
-    };
-    Ok(match submitted {
-        Submitted::Known => None,
-        Submitted::Conflict => Some("another transaction in the mempool spends the same UTXO".to_owned()),
-        Submitted::Orphan => Some("another transaction has just spent one of its UTXOs".to_owned()),
-        Submitted::Rejected(reason) => Some(reason),
-    })
+    Ok(node.submit_or_replace(transaction).await?.rejection())
 }
 
 async fn unspent_inputs(
@@ -113,4 +147,14 @@ async fn unspent_inputs(
 async fn utxos(node: &Kaspad, scripts: BTreeSet<Script>) -> Result<BTreeMap<Outpoint, Sompi>> {
     let utxos = node.utxos(&Vec::from_iter(scripts)).await?;
     Ok(utxos.into_iter().map(|utxo| (utxo.outpoint, utxo.amount)).collect())
+}
+
+fn print(Sent { transaction, outcome }: &Sent) {
+    match outcome {
+        Outcome::Accepted => println!("{transaction} accepted"),
+        Outcome::Spent => {
+            println!("{transaction} spent: this transaction or another one has already spent its UTXOs")
+        }
+        Outcome::Rejected { reason } => println!("{transaction} rejected: {}", visible(reason)),
+    }
 }

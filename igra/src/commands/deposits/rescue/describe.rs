@@ -2,8 +2,7 @@
 
 use std::{collections::BTreeSet, path::Path};
 
-use igra_config::text::{plural, visible};
-use igra_group::Sompi;
+use igra_config::text::plural;
 use igra_scripts::{
     deposit::{Account, rescue::Attribution},
     signing::{Input, SigningFile, Spend},
@@ -11,7 +10,7 @@ use igra_scripts::{
 use igra_tx::Script;
 use serde_json::{Value, json};
 
-use crate::terminal::Output;
+use crate::{offline::summary, terminal::Output};
 
 /// Lists the transactions on standard error. The totals come last, where they stay on the screen.
 pub fn show(file: &SigningFile, attributions: &[Attribution]) {
@@ -31,45 +30,22 @@ pub fn show(file: &SigningFile, attributions: &[Attribution]) {
         );
     }
     let is_own = file.spends()[0].to == Script::of_wallet(wallet);
-    eprintln!("Spends:       {}", sum(file, Spend::total));
-    eprintln!("Fees:         {}", sum(file, Spend::fee));
-    eprintln!("Sends:        {}", sum(file, |spend| spend.amount));
-    eprintln!("To:           {} ({})", destination(file), if is_own { "the group" } else { "NOT the group" });
-    eprintln!("Fingerprint:  {}", file.fingerprint());
+    summary::show_totals(file, if is_own { "the group" } else { "NOT the group" });
 }
 
 /// Prints the state of the file, and the next step.
 pub fn report(path: &Path, file: &SigningFile, attributions: &[Attribution], output: Output) {
-    let path = path.display().to_string();
-    match (output, file.lacks()) {
-        (Output::Json, lacks) => println!(
-            "{}",
-            json!({
-                "file": path,
-                "fingerprint": file.fingerprint(),
-                "groupAddress": file.wallet().address().to_string(),
-                "to": destination(file),
-                "amountSompi": sum(file, |spend| spend.amount).0.to_string(),
-                "feeSompi": sum(file, Spend::fee).0.to_string(),
-                "transactions": Vec::from_iter(file.spends().iter().zip(attributions).map(transaction)),
-                "signedBy": Vec::from_iter(file.signed_by().map(|key| key.to_string())),
-                "lacks": lacks,
-            })
-        ),
-        (Output::Text, 0) => {
-            println!("{} has enough signatures. Next: igra deposits rescue send", visible(&path))
+    match output {
+        Output::Json => {
+            let mut report = summary::json(path, file);
+            report["groupAddress"] = file.wallet().address().to_string().into();
+            report["transactions"] = file.spends().iter().zip(attributions).map(transaction).collect();
+            println!("{report}");
         }
-        (Output::Text, lacks) => println!(
-            "{} needs the signatures of {}. Next: igra deposits rescue sign",
-            visible(&path),
-            plural(lacks, "more member", "more members")
-        ),
+        Output::Text => {
+            println!("{}", summary::next_step(path, file.lacks(), "member", "igra deposits rescue"))
+        }
     }
-}
-
-/// The one address that a checked rescue pays.
-pub fn destination(file: &SigningFile) -> String {
-    file.spends()[0].to.to_address(file.wallet().network()).expect("a signing file pays only addresses")
 }
 
 fn transaction((spend, attribution): (&Spend, &Attribution)) -> Value {
@@ -80,8 +56,4 @@ fn transaction((spend, attribution): (&Spend, &Attribution)) -> Value {
         "feeSompi": spend.fee().0.to_string(),
         "creditedAccount": attribution.credited,
     })
-}
-
-fn sum(file: &SigningFile, amount: impl Fn(&Spend) -> Sompi) -> Sompi {
-    file.spends().iter().map(amount).fold(Sompi::ZERO, Sompi::saturating_add)
 }
