@@ -22,6 +22,7 @@ mod policy;
 mod recover;
 mod refuse;
 mod relay;
+mod reserve;
 mod restore;
 mod resume;
 mod statement;
@@ -32,11 +33,12 @@ mod why;
 use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 
 /// The commands as `igra --help` lists them.
-const TASKS: [(&str, &[&str]); 8] = [
+const TASKS: [(&str, &[&str]); 9] = [
     ("Set up a group", &["init", "join", "policy", "owners", "keys"]),
     ("Grant access to people and applications", &["access", "token", "keygen"]),
     ("Pay", &["pay", "approve", "cancel", "relay"]),
     ("Receive", &["deposits"]),
+    ("Limit the loss from stolen keys", &["reserve"]),
     ("Inspect", &["status", "why", "held", "budget", "statement", "audit"]),
     ("Stop payments", &["halt", "resume", "freeze", "refuse"]),
     ("Back up, recover and move", &["backup", "restore", "recover", "move"]),
@@ -83,6 +85,9 @@ enum Command {
     /// Derive a deposit address for each customer, and collect the funds at those addresses.
     #[command(subcommand, after_help = deposits::EXAMPLES)]
     Deposits(deposits::Deposits),
+    /// Keep most funds in a reserve that stolen online keys cannot empty (optional, unaudited).
+    #[command(subcommand, after_help = reserve::EXAMPLES)]
+    Reserve(reserve::Reserve),
     /// List held payments, the approvals that they need, and guardians' vetoes and freezes.
     #[command(after_help = held::EXAMPLES)]
     Held(held::Held),
@@ -152,6 +157,7 @@ pub async fn run() -> anyhow::Result<()> {
         Command::Pay(command) => command.run().await,
         Command::Approve(command) => command.run().await,
         Command::Deposits(command) => command.run().await,
+        Command::Reserve(command) => command.run().await,
         Command::Held(command) => command.run().await,
         Command::Refuse(command) => command.run().await,
         Command::Freeze(command) => command.run().await,
@@ -204,8 +210,18 @@ mod tests {
     #[test]
     fn every_command_takes_the_group_as_an_option() {
         let cli = Cli::command();
-        let needs_no_group =
-            ["completions", "policy", "sign", "owners", "keys", "relay", "keygen", "deposits", "rescue"];
+        let needs_no_group = [
+            "completions",
+            "policy",
+            "sign",
+            "owners",
+            "keys",
+            "relay",
+            "keygen",
+            "deposits",
+            "rescue",
+            "reserve",
+        ];
         let inner = ["policy", "owners", "keys", "deposits"]
             .into_iter()
             .flat_map(|name| cli.find_subcommand(name).unwrap().get_subcommands());

@@ -1,0 +1,143 @@
+//! `igra reserve lock`: moves every UTXO of the reserve to the cold address, where online keys cannot spend it.
+
+mod race;
+
+use std::{
+    mem,
+    path::PathBuf,
+    time::{Duration, Instant},
+};
+
+use anyhow::{Context, Result, ensure};
+use clap::Args;
+use igra_scripts::reserve::{Locks, Reserve, Transfer};
+use igra_tx::FeeRate;
+use serde_json::json;
+
+use self::race::Race;
+use super::{describe, file::DescriptorFlag, funds::Funds, key::Key};
+use crate::{
+    kaspad::{FeeRateFlag, Kaspad, NodeFlags},
+    offline::summary::sum,
+    terminal::{Output, Progress, confirm, in_words},
+};
+
+const PAUSE: Duration = Duration::from_millis(250);
+/// The newest blocks are often reordered, which can undo a lock. So the reserve must be empty in several rounds in a row.
+const EMPTY_ROUNDS: u32 = 4;
+const UNFINISHED: &str = "the reserve is NOT completely locked";
+
+#[derive(Args, Debug)]
+pub struct Lock {
+    #[command(flatten)]
+    descriptor: DescriptorFlag,
+    /// An owner's key or the refill key. If it is encrypted, scripts can set IGRA_KEY_PASSPHRASE_FILE
+    #[arg(long, value_name = "FILE")]
+    key: PathBuf,
+    #[command(flatten)]
+    kaspad: NodeFlags,
+    #[command(flatten)]
+    fee_rate: FeeRateFlag,
+    /// How long to keep trying
+    #[arg(long, value_name = "TIME", default_value = "5m")]
+    timeout: humantime::Duration,
+    /// Lock without asking for confirmation
+    #[arg(long)]
+    yes: bool,
+    #[arg(long, value_enum, default_value_t)]
+    output: Output,
+}
+
+impl Lock {
+    pub async fn run(self) -> Result<()> {
+        let (reserve, key) = (self.descriptor.read()?, Key::read(&self.key)?);
+        key.check_refills(&reserve)?;
+        let mut node = self.kaspad.connect(reserve.network()).await?;
+        eprintln!(
+            "The reserve holds {}. A lock stops all refills, and undoing it needs {} of the {} owners.",
+            describe::utxos(&Funds::read(&node, &reserve).await?.reserve),
+            reserve.parameters().threshold,
+            reserve.parameters().owners.len()
+        );
+        confirm::ask("Lock the reserve?", self.yes)?;
+
+        let mut race = Race::new(&reserve, &key, &self.fee_rate);
+        let funds = self.persist(&mut node, &reserve, &mut race).await.context(UNFINISHED)?;
+        let left = reserve.lock(&funds.reserve, funds.daa_score, FeeRate::default(), &key.public_key())?;
+        self.report(&funds, &race.accepted(&funds));
+        warn(&reserve, &funds, &left);
+        ensure!(
+            left.transfers.is_empty(),
+            "{UNFINISHED}: {}. Run this command again, with a higher --fee-rate or another --node",
+            race.last_rejection().unwrap_or("the chain did not accept all locks in time")
+        );
+        Ok(())
+    }
+
+    /// Runs rounds until nothing lockable is left or the time is up. Returns the funds after that.
+    async fn persist(&self, node: &mut Kaspad, reserve: &Reserve, race: &mut Race<'_>) -> Result<Funds> {
+        let (progress, began, mut empty_rounds) = (Progress::new(), Instant::now(), 0);
+        loop {
+            match race.round(node, &progress).await {
+                Ok(0) => empty_rounds += 1,
+                Ok(_) => empty_rounds = 0,
+                Err(error) => {
+                    progress.doing(format!("{}: connecting again", in_words(&error)));
+                    empty_rounds = 0;
+                    if let Ok(connected) = self.kaspad.connect(reserve.network()).await {
+                        mem::replace(node, connected).close().await;
+                    }
+                }
+            }
+            if empty_rounds == EMPTY_ROUNDS || began.elapsed() > *self.timeout {
+                return Funds::read(node, reserve).await;
+            }
+            tokio::time::sleep(PAUSE).await;
+        }
+    }
+
+    fn report(&self, funds: &Funds, accepted: &[&Transfer]) {
+        let locked = sum(accepted.iter().map(|lock| lock.amount));
+        let fee = sum(accepted.iter().map(|lock| lock.fee));
+        match self.output {
+            Output::Json => println!(
+                "{}",
+                json!({
+                    "lockedSompi": locked.0.to_string(),
+                    "lockedUtxos": accepted.iter().map(|lock| lock.inputs.len()).sum::<usize>(),
+                    "feeSompi": fee.0.to_string(),
+                    "coldBalanceSompi": describe::balance(&funds.cold).0.to_string(),
+                    "remainingSompi": describe::balance(&funds.reserve).0.to_string(),
+                    "remainingUtxos": funds.reserve.len(),
+                })
+            ),
+            Output::Text => {
+                println!("Locked now:    {locked}, for {fee} in fees");
+                println!("Cold address:  {}", describe::utxos(&funds.cold));
+                println!("Not locked:    {}", describe::utxos(&funds.reserve));
+            }
+        }
+    }
+}
+
+fn warn(reserve: &Reserve, funds: &Funds, left: &Locks) {
+    let progress = Progress::new();
+    if !left.too_small.is_empty() {
+        progress.warn(format!(
+            "{}: too small to pay for a lock. `igra reserve take` also spends from the reserve's address",
+            describe::utxos(&left.too_small)
+        ));
+    }
+    if !left.immature.is_empty() {
+        progress.warn(format!(
+            "{}: mining rewards that nobody can spend yet. Run this command again in a few minutes",
+            describe::utxos(&left.immature)
+        ));
+    }
+    if let Some(daa_score) = reserve.outlook(&funds.cold, funds.daa_score).recovery_at {
+        progress.warn(format!(
+            "a recovery by fewer owners is possible {}. To prevent it, empty the cold address with `igra reserve take`",
+            describe::when(daa_score, funds.daa_score)
+        ));
+    }
+}

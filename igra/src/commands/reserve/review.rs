@@ -1,0 +1,86 @@
+//! Describes a take or a recovery to the owners who sign it, and to scripts.
+
+use std::path::Path;
+
+use igra_config::text::plural;
+use igra_scripts::{
+    reserve::{Reserve, Withdrawal},
+    signing::{Input, SigningFile, Spend},
+};
+use igra_tx::Script;
+use serde_json::{Value, json};
+
+use crate::{offline::summary, terminal::Output};
+
+pub fn name(kind: Withdrawal) -> &'static str {
+    if kind == Withdrawal::Recovery { "recovery" } else { "take" }
+}
+
+/// Prints the amounts, the fees and the destination on standard error.
+pub fn show(reserve: &Reserve, file: &SigningFile, kind: Withdrawal) {
+    eprintln!(
+        "A {} by {} of {} owners, in {}, from the reserve {}",
+        name(kind),
+        file.needed(),
+        reserve.parameters().owners.len(),
+        plural(file.spends().len(), "transaction", "transactions"),
+        reserve.address()
+    );
+    let from = |script: &Script| {
+        let inputs = file.spends().iter().flat_map(|spend| &spend.inputs);
+        summary::utxos(inputs.filter(|input| input.script() == *script).map(|input| input.amount))
+    };
+    eprintln!("Locked:       {}", from(reserve.cold_script()));
+    eprintln!("Not locked:   {}", from(reserve.script()));
+    let known = [
+        (&reserve.parameters().group, "the group, whose keys are online"),
+        (reserve.script(), "this reserve, so refills resume"),
+        (reserve.cold_script(), "this reserve's cold address"),
+    ];
+    let recipient = known.into_iter().find(|(script, _)| **script == file.spends()[0].to);
+    summary::show_totals(file, recipient.map_or("NOT this reserve or its group", |(_, name)| name));
+}
+
+/// Prints the state of the file, and the next step.
+pub fn report(
+    path: &Path,
+    reserve: &Reserve,
+    file: &SigningFile,
+    kind: Withdrawal,
+    is_rehearsal: bool,
+    output: Output,
+) {
+    let lacks = if is_rehearsal {
+        reserve.parameters().owners.len() - file.signed_by().count()
+    } else {
+        file.lacks()
+    };
+    match output {
+        Output::Json => {
+            let mut report = summary::json(path, file);
+            report["lacks"] = lacks.into();
+            report["kind"] = name(kind).into();
+            report["transactions"] = file.spends().iter().map(|spend| transaction(reserve, spend)).collect();
+            println!("{report}");
+        }
+        Output::Text => {
+            let flag = if is_rehearsal { " --rehearsal" } else { "" };
+            println!("{}{flag}", summary::next_step(path, lacks, "owner", "igra reserve"));
+        }
+    }
+}
+
+fn transaction(reserve: &Reserve, spend: &Spend) -> Value {
+    let utxo = |input: &Input| {
+        json!({
+            "outpoint": input.outpoint.to_string(),
+            "amountSompi": input.amount.0.to_string(),
+            "locked": input.script() == *reserve.cold_script(),
+        })
+    };
+    json!({
+        "utxos": Vec::from_iter(spend.inputs.iter().map(utxo)),
+        "amountSompi": spend.amount.0.to_string(),
+        "feeSompi": spend.fee().0.to_string(),
+    })
+}

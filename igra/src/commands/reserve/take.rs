@@ -1,0 +1,86 @@
+//! `igra reserve take` and `recover`: write the signing file with which owners empty the reserve.
+
+use std::path::PathBuf;
+
+use anyhow::Result;
+use clap::Args;
+use igra_scripts::{reserve::Withdrawal, signing::SigningFile};
+use igra_tx::Script;
+
+use super::{describe, file::DescriptorFlag, funds::Funds, rehearsal, review};
+use crate::{
+    kaspad::{FeeRateFlag, NodeFlags},
+    offline::{self, summary},
+    terminal::{Output, Progress},
+};
+
+#[derive(Args, Debug)]
+pub struct Take {
+    #[command(flatten)]
+    descriptor: DescriptorFlag,
+    /// The address that receives the funds
+    #[arg(long, value_name = "ADDRESS")]
+    to: String,
+    #[command(flatten)]
+    kaspad: NodeFlags,
+    #[command(flatten)]
+    fee_rate: FeeRateFlag,
+    /// Spend only the small amount that was locked for the rehearsal of a new reserve
+    #[arg(long)]
+    rehearsal: bool,
+    /// The signing file to create [default: take.json, recovery.json or rehearsal.json]
+    #[arg(long, value_name = "FILE")]
+    out: Option<PathBuf>,
+    #[arg(long, value_enum, default_value_t)]
+    output: Output,
+}
+
+impl Take {
+    pub async fn run(self, kind: Withdrawal) -> Result<()> {
+        let reserve = self.descriptor.read()?;
+        let to = Script::of_address(reserve.network(), &self.to)?;
+        let node = self.kaspad.connect(reserve.network()).await?;
+        let (mut funds, rate) =
+            (Funds::read(&node, &reserve).await?, self.fee_rate.or_estimate(&node).await?);
+        if self.rehearsal {
+            funds = Funds { reserve: Vec::new(), cold: vec![rehearsal::utxo(&reserve, &funds)?], ..funds };
+        }
+        if to == *reserve.script() {
+            // This undoes a lock. Spending the other UTXOs would only restart their window.
+            funds.reserve.clear();
+        }
+        let (plan, drawback) = if kind == Withdrawal::Recovery {
+            (reserve.recover(&funds.cold, funds.daa_score, &to, rate)?, "a recovery spends only locked UTXOs")
+        } else {
+            (
+                reserve.take(&funds.all(), funds.daa_score, &to, rate),
+                "a refill would invalidate the signatures",
+            )
+        };
+        if !funds.reserve.is_empty() {
+            let unlocked = describe::utxos(&funds.reserve);
+            Progress::new()
+                .warn(format!("not locked: {unlocked}. Run `igra reserve lock` first, because {drawback}"));
+        }
+        summary::warn_of_the_rest(&plan);
+        if plan.spends.is_empty() {
+            let recovery_at = reserve.outlook(&plan.immature, funds.daa_score).recovery_at;
+            let reason = match recovery_at.filter(|_| kind == Withdrawal::Recovery) {
+                Some(daa_score) => {
+                    format!("A recovery is only possible {}", describe::when(daa_score, funds.daa_score))
+                }
+                None => format!("There is nothing to spend in a {}", review::name(kind)),
+            };
+            summary::report_no_file(&reason, self.output);
+            return Ok(());
+        }
+        let file = SigningFile::new(reserve.owners().clone(), plan.spends)?;
+        reserve.check(&file)?;
+        let name = if self.rehearsal { "rehearsal" } else { review::name(kind) };
+        let path = self.out.unwrap_or_else(|| format!("{name}.json").into());
+        let file = offline::file::create(&path, file)?;
+        review::show(&reserve, &file, kind);
+        review::report(&path, &reserve, &file, kind, self.rehearsal, self.output);
+        Ok(())
+    }
+}
