@@ -8,7 +8,7 @@ use borsh::{BorshDeserialize, BorshSerialize};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::{AmountError, Digest, Period, ReserveRule, Sompi};
+use crate::{Digest, Kas, Period, ReserveRule, Sompi};
 
 const MAX_LINES: usize = 16;
 
@@ -63,13 +63,6 @@ pub struct Above {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub wait: Option<Period>,
 }
-
-/// An amount that files have as a text in KAS.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, BorshDeserialize)]
-#[derive(JsonSchema)]
-#[serde(try_from = "String", into = "String")]
-#[schemars(inline, description = "", extend("pattern" = "^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$"))]
-pub struct Kas(pub Sompi);
 
 /// One rule in the store. A new kind goes last.
 #[derive(BorshSerialize, BorshDeserialize)]
@@ -203,20 +196,6 @@ impl BorshDeserialize for Restrictions {
             }
         }
         Ok(all)
-    }
-}
-
-impl TryFrom<String> for Kas {
-    type Error = AmountError;
-
-    fn try_from(text: String) -> Result<Self, AmountError> {
-        text.parse().map(Self)
-    }
-}
-
-impl From<Kas> for String {
-    fn from(amount: Kas) -> Self {
-        amount.0.to_kas()
     }
 }
 
