@@ -109,6 +109,9 @@ struct Bench {
     /// Measure only the forwarder of deposits, and pass the arguments to igra-devnet deposits.
     #[arg(long, conflicts_with_all = ["group_only", "operator", "steps", "books"])]
     deposits: bool,
+    /// Measure only the reserve, and pass the arguments to igra-devnet reserve.
+    #[arg(long, conflicts_with_all = ["group_only", "operator", "steps", "books", "deposits"])]
+    reserve: bool,
     /// Passed to igra-devnet bench.
     #[arg(trailing_var_arg = true, allow_hyphen_values = true)]
     arguments: Vec<String>,
@@ -239,16 +242,15 @@ fn measure(places: &Places, bench: &Bench) -> Result<()> {
     // That RocksDB is optimised too, and compiling another one takes longer than all the rest.
     workspace::link_installed_rocksdb(places, &mut build);
     build.args(["--bin", "igra-devnet", "--bin", "igra-signer", "--bin", "igra"]);
-    if !bench.group_only && !bench.books && !bench.deposits {
+    let features = [("books", bench.books), ("deposits", bench.deposits), ("reserve", bench.reserve)];
+    let feature = features.into_iter().find_map(|(name, is_chosen)| is_chosen.then_some(name));
+    if !bench.group_only && feature.is_none() {
         build.args(["--bin", "igra-bench"]);
     }
     streamed(&mut build)?;
     let released = |name: &str| places.target.join("release").join(name);
-    if bench.books {
-        return streamed(command(released("igra-devnet"), &["books"]).args(&bench.arguments));
-    }
-    if bench.deposits {
-        return streamed(command(released("igra-devnet"), &["deposits"]).args(&bench.arguments));
+    if let Some(feature) = feature {
+        return streamed(command(released("igra-devnet"), &[feature]).args(&bench.arguments));
     }
     if bench.steps {
         return streamed(command(released("igra-bench"), &[]).args(&bench.arguments));

@@ -22,13 +22,7 @@ impl ApproverKey {
 
     /// Writes the key where `igra --access FOLDER` looks for it.
     pub(crate) fn save_in(&self, folder: &Path) -> std::io::Result<()> {
-        let mut file = File::options()
-            .create(true)
-            .write(true)
-            .truncate(true)
-            .mode(0o600)
-            .open(folder.join("approver.key"))?;
-        writeln!(file, "{}", self.0.display_secret())
+        save_key(&self.0, &folder.join("approver.key"))
     }
 
     /// Makes this the policy's only approver, whose signature each request of its only source needs.
@@ -48,4 +42,10 @@ impl ApproverKey {
         body["approvals"] = json!([{ "approver": NAME, "signature": signature.to_string() }]);
         body
     }
+}
+
+/// Writes an unencrypted key file.
+pub(crate) fn save_key(key: &Keypair, path: &Path) -> std::io::Result<()> {
+    let mut file = File::options().create(true).write(true).truncate(true).mode(0o600).open(path)?;
+    writeln!(file, "{}", key.display_secret())
 }

@@ -1,10 +1,12 @@
 //! `igra-devnet bench` measures a group on this machine: lone payments, steady loads, and a list. Each measurement gets a new
 //! node and a new group.
 
+mod compare;
 pub mod deposits;
 mod floor;
 mod list;
 mod lone;
+pub mod reserve;
 
 use std::{path::PathBuf, pin::pin, time::Duration};
 

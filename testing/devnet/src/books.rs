@@ -19,11 +19,10 @@ use tokio::{
 
 use crate::{
     ApiClient, Fleet, Node, Profile, Testbed, TestbedOptions, bench,
-    fleet::status_kib,
+    fleet::{igra_binary, status_kib},
     http_client,
     load::{self, LoadReport},
     progress::Progress,
-    testbed::igra_binary,
     up::fresh_address,
 };
 

@@ -43,6 +43,9 @@ const RATE: NonZero<u32> = NonZero::new(10_000).expect("10 000 is not 0");
 /// With these depths a payment is final within seconds.
 pub(crate) const DEPTHS: Depths = Depths { coin: 1, deposit: 1, settled: 10, final_: 30 };
 
+/// The certificate of a group with TLS, in the fleet's folder.
+pub(crate) const CERTIFICATE: &str = "tls.crt";
+
 /// How long a signer may take to end after SIGTERM.
 const ENDS_WITHIN: Duration = Duration::from_secs(25);
 
@@ -162,6 +165,21 @@ impl Fleet {
 
     pub fn folder(&self) -> &Path {
         self.folder.path()
+    }
+
+    /// An `igra` command that runs in the fleet's folder, and trusts the members' certificate.
+    pub fn igra(&self, arguments: &[&str]) -> anyhow::Result<Command> {
+        let mut igra = Command::new(igra_binary()?);
+        igra.args(arguments).current_dir(self.folder()).kill_on_drop(true);
+        if self.is_secured() {
+            igra.env("SSL_CERT_FILE", CERTIFICATE);
+        }
+        Ok(igra)
+    }
+
+    /// Whether the members require TLS and a token.
+    pub(crate) fn is_secured(&self) -> bool {
+        self.folder().join(CERTIFICATE).exists()
     }
 
     /// Waits until every running signer says that it is ready.
@@ -394,6 +412,11 @@ pub fn signer_binary(given: Option<PathBuf>) -> anyhow::Result<PathBuf> {
         .into_iter()
         .find(|file| file.is_file())
         .context("no igra-signer beside this program; name one with --signer-bin")
+}
+
+pub(crate) fn igra_binary() -> anyhow::Result<PathBuf> {
+    let igra = Some(signer_binary(None)?.with_file_name("igra")).filter(|igra| igra.is_file());
+    igra.context("`igra` is not beside this program: build it with `cargo build --workspace`")
 }
 
 /// Makes a member's keys with the signer's own command, which prints the member's entry for the group.

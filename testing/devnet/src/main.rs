@@ -7,11 +7,12 @@ use clap::{Args, Parser, Subcommand};
 use igra_devnet::{
     Node, NodeOptions, Profile, SHORTEST_MEMORY, Testbed, TestbedOptions,
     attack::{self, Attack, AttackOptions},
-    bench::{self, BenchOptions, Plan, deposits::DepositsPlan},
+    bench::{self, BenchOptions, Plan, deposits::DepositsPlan, reserve::ReservePlan},
     books,
     client::{self, ClientOptions},
     control::Control,
     prepare::{self, PrepareOptions},
+    reserve::{self, DESCRIPTOR, OWNER_KEYS, ReserveOptions},
     up::{self, UpOptions},
 };
 use igra_group::{Depths, SOMPI_PER_KAS, Sompi};
@@ -46,6 +47,9 @@ enum Command {
         /// The depth `final`, at ten blocks a second [default: mainnet's, which takes an hour]
         #[arg(long, value_name = "BLOCKS", value_parser = clap::value_parser!(u64).range(Depths::default().settled..))]
         final_depth: Option<u64>,
+        /// Keeps the funds in a reserve (optional, unaudited) with a window of a minute, and runs its refill job.
+        #[arg(long)]
+        reserve: bool,
     },
     /// Measures the time from an event to its submitted transaction.
     Bench(BenchCommand),
@@ -60,6 +64,8 @@ enum Command {
     },
     /// Measures the forwarder of deposits, and how much its UTXOs slow payments.
     Deposits(DepositsPlan),
+    /// Measures how long locking a reserve takes, and how much a reserve slows payments.
+    Reserve(ReservePlan),
     /// Attacks a group as any client could, and shows the effect on honest payments.
     Attack(AttackCommand),
     /// Makes keys and configurations for a group whose signers are started by another program, for example Docker.
@@ -191,8 +197,8 @@ async fn main() -> ExitCode {
             let UpCommand { keep, signer_bin, folder } = command;
             up::run(UpOptions { keep, signer_bin, folder }, stop_signal()).await
         }
-        Command::Production { threshold, members, final_depth } => {
-            production((threshold, members), final_depth).await
+        Command::Production { threshold, members, final_depth, reserve } => {
+            production((threshold, members), final_depth, reserve).await
         }
         Command::Bench(command) => {
             let BenchCommand { plan, events, load, load_seconds, batch_wait, coins, signer_bin } = command;
@@ -201,6 +207,7 @@ async fn main() -> ExitCode {
         }
         Command::Books { load, load_seconds } => books::run(load, load_seconds, stop_signal()).await,
         Command::Deposits(plan) => bench::deposits::run(plan, stop_signal()).await,
+        Command::Reserve(plan) => bench::reserve::run(plan, stop_signal()).await,
         Command::Attack(command) => {
             let AttackCommand { only, seconds, signer_bin } = command;
             attack::run(AttackOptions { only, seconds, signer_bin }, stop_signal()).await
@@ -260,9 +267,15 @@ async fn node(command: NodeCommand) -> anyhow::Result<()> {
     Ok(())
 }
 
-async fn production(size: (u8, u8), final_depth: Option<u64>) -> anyhow::Result<()> {
+async fn production(size: (u8, u8), final_depth: Option<u64>, has_reserve: bool) -> anyhow::Result<()> {
     let mut options = TestbedOptions::new(Profile::Production, Sompi(1_000_000 * SOMPI_PER_KAS));
     (options.size, options.final_depth) = (size, final_depth);
+    if has_reserve {
+        let mut reserve = ReserveOptions::default();
+        (reserve.funds, reserve.window_seconds, reserve.recovery_seconds) = (options.funds, 60, Some(600));
+        reserve.utxos = 10;
+        (options.funds, options.reserve) = (reserve.target, Some(reserve));
+    }
     eprintln!("starting a node and a group, and depositing {}", options.funds);
     let serve = async |testbed: &mut Testbed| {
         let Testbed { fleet, node, recipient, .. } = &*testbed;
@@ -270,6 +283,12 @@ async fn production(size: (u8, u8), final_depth: Option<u64>) -> anyhow::Result<
             "Ctrl-C stops everything. To pay:\n{:?}",
             testbed.igra_pay()?.args([recipient, "10"]).as_std()
         );
+        let _job = has_reserve.then(|| reserve::start_job(fleet, &node.rpc_url())).transpose()?;
+        if has_reserve {
+            let status = fleet.igra(&["reserve", "status", "--node", &node.rpc_url()])?;
+            eprintln!("To see the reserve:\n{:?}", status.as_std());
+            eprintln!("That folder has {DESCRIPTOR}, {} and the refill job's log.", OWNER_KEYS.join(", "));
+        }
         let urls: Vec<String> = fleet.signers.iter().map(|signer| signer.api.url()).collect();
         let control = testbed.serve_control_api().await?;
         let ready = json!({

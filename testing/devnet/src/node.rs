@@ -7,6 +7,7 @@ mod fork;
 mod riches;
 
 use std::{
+    cmp::Reverse,
     collections::BTreeSet,
     net::{Ipv4Addr, SocketAddr},
     path::PathBuf,
@@ -17,9 +18,10 @@ use std::{
     time::{Duration, Instant},
 };
 
-use anyhow::{Context, bail};
+use anyhow::{Context, bail, ensure};
 use igra_group::Sompi;
 use igra_ports::{free_port, free_port_on};
+use igra_tx::{Coin, kaspa};
 use kaspa_addresses::Address;
 use kaspa_consensus_core::{Hash, tx::Transaction};
 use kaspa_rpc_core::{RpcTransaction, RpcUtxosByAddressesEntry, api::rpc::RpcApi};
@@ -256,6 +258,34 @@ impl Node {
     /// The coins at an address.
     pub async fn utxos(&self, address: &str) -> anyhow::Result<Vec<Utxo>> {
         self.inner.utxos(address).await
+    }
+
+    /// The UTXOs at an address, as the builders of transactions take them. The largest comes first.
+    pub async fn coins(&self, address: &str) -> anyhow::Result<Vec<Coin>> {
+        let entries = self.rpc().await?.get_utxos_by_addresses(vec![simnet_address(address)?]).await?;
+        let mut coins = Vec::from_iter(
+            entries.into_iter().filter_map(|it| kaspa::coin(it.outpoint.into(), &it.utxo_entry.into())),
+        );
+        coins.sort_by_key(|coin| (Reverse(coin.amount), coin.outpoint));
+        Ok(coins)
+    }
+
+    /// The sum of the UTXOs at an address.
+    pub async fn balance(&self, address: &str) -> anyhow::Result<Sompi> {
+        Ok(Sompi(self.rpc().await?.get_balance_by_address(simnet_address(address)?).await?))
+    }
+
+    /// Waits until an address holds at least this amount. The node's index follows a moment after each block.
+    pub async fn await_balance(&self, address: &str, least: Sompi, within: Duration) -> anyhow::Result<()> {
+        let began = Instant::now();
+        loop {
+            let balance = self.balance(address).await?;
+            if balance >= least {
+                return Ok(());
+            }
+            ensure!(began.elapsed() < within, "{address} holds {balance} instead of {least}");
+            sleep(Duration::from_millis(20)).await;
+        }
     }
 
     /// The state of a transaction. The id is 64 digits of hex.

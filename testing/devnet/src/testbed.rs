@@ -4,19 +4,21 @@ mod security;
 
 use std::{collections::BTreeMap, path::PathBuf, sync::Arc, time::Duration};
 
-use anyhow::Context;
 use igra_config::{ConsolidateRule, InternalFees, LogConfig, PolicyFile, TimingConfig};
 use igra_group::{Depths, SOMPI_PER_KAS, Sompi};
 use serde::Serialize;
 use tokio::process::Command;
 
 use crate::{
-    Fleet, FleetOptions, Node, NodeOptions, control::Control, fleet::DEPTHS, signer_binary, up::fresh_address,
+    Fleet, FleetOptions, Node, NodeOptions,
+    control::Control,
+    fleet::DEPTHS,
+    reserve::{ReserveOptions, TestReserve},
+    signer_binary,
+    up::fresh_address,
 };
 pub use security::start_secured;
 
-/// The certificate of a group with TLS, in the fleet's folder.
-pub(crate) const CERTIFICATE: &str = "tls.crt";
 pub(crate) const BLOCK_INTERVAL: Duration = Duration::from_millis(100);
 /// The node prunes after five minutes, so that it does so within a run.
 const PRUNING_DEPTH: u64 = 3_000;
@@ -53,6 +55,8 @@ pub struct TestbedOptions {
     pub raises_rate_limit: bool,
     /// The node prunes deeper blocks, unless the profile is [`Profile::Quick`]. It mines more than these at its start.
     pub pruning_depth: u64,
+    /// With `false`, the node keeps all blocks, which [`Node::reorg`] needs.
+    pub prunes: bool,
     /// None: that of the profile.
     pub final_depth: Option<u64>,
     /// None: the `igra-signer` beside this program.
@@ -61,6 +65,10 @@ pub struct TestbedOptions {
     pub has_control: bool,
     /// Whether the policy has the `consolidate` and `internalFees` for 100 000 deposits a day.
     pub consolidates: bool,
+    /// Further rules. Spending limits and approval tiers replace those of the profile.
+    pub policy: PolicyFile,
+    /// A funded reserve in the policy. The control group has none.
+    pub reserve: Option<ReserveOptions>,
 }
 
 /// A node and a group that is ready to pay.
@@ -70,6 +78,8 @@ pub struct Testbed {
     pub fleet: Fleet,
     /// See [`TestbedOptions::has_control`].
     pub control: Option<Fleet>,
+    /// See [`TestbedOptions::reserve`]. Its refill job is not started.
+    pub reserve: Option<TestReserve>,
     /// An address that has not been paid yet. The policy allows every address.
     pub recipient: String,
     profile: Profile,
@@ -85,10 +95,13 @@ impl TestbedOptions {
             batch_wait_ms: 0,
             raises_rate_limit: false,
             pruning_depth: PRUNING_DEPTH,
+            prunes: true,
             final_depth: None,
             signer_bin: None,
             has_control: false,
             consolidates: false,
+            policy: PolicyFile::default(),
+            reserve: None,
         }
     }
 }
@@ -106,15 +119,25 @@ impl Testbed {
         let prepare = async || Fleet::prepare(fleet_options(options, format!("grpc://{rpc}"))?).await;
         let fleet = prepare().await?;
         let control = if options.has_control { Some(prepare().await?) } else { None };
-        let memory = (profile != Profile::Quick).then_some(options.pruning_depth);
+        let reserve = options.reserve.as_ref().map(|it| TestReserve::create(&fleet, it)).transpose()?;
+        if let Some(reserve) = &reserve {
+            reserve.add_to_policy(&fleet)?;
+        }
+        let memory = (options.prunes && profile != Profile::Quick).then_some(options.pruning_depth);
         let node = NodeOptions {
             rpc: Some(rpc),
             block_interval: Some(BLOCK_INTERVAL),
             memory,
             ..NodeOptions::default()
         };
-        let mut testbed =
-            Self { node: Node::start(node).await?, fleet, control, recipient: fresh_address(), profile };
+        let mut testbed = Self {
+            node: Node::start(node).await?,
+            fleet,
+            control,
+            reserve,
+            recipient: fresh_address(),
+            profile,
+        };
         let whole = async {
             for fleet in std::iter::once(&mut testbed.fleet).chain(&mut testbed.control) {
                 start_signers(fleet, options).await?;
@@ -150,9 +173,7 @@ impl Testbed {
 
     /// `igra pay` with the group's URLs, policy and credentials. It runs in the fleet's folder.
     pub fn igra_pay(&self) -> anyhow::Result<Command> {
-        let mut pay = Command::new(igra_binary()?);
-        pay.current_dir(self.fleet.folder()).env("SSL_CERT_FILE", CERTIFICATE).kill_on_drop(true);
-        pay.args(["pay", "--policy", "alpha/policy.yaml", "--access", "."]);
+        let mut pay = self.fleet.igra(&["pay", "--policy", "alpha/policy.yaml", "--access", "."])?;
         for signer in &self.fleet.signers {
             pay.arg("--url").arg(signer.api.url());
         }
@@ -167,6 +188,9 @@ impl Testbed {
                 _ => self.node.fund_many(&fleet.address(), Sompi(funds.0 / utxos as u64), utxos).await?,
             }
         }
+        if let Some(reserve) = &self.reserve {
+            reserve.fund(&self.node).await?;
+        }
         self.bury_deposits(utxos).await?;
         if self.profile != Profile::Quick {
             self.node.admit_strangers(STRANGERS).await?;
@@ -175,7 +199,7 @@ impl Testbed {
     }
 
     /// Waits until the group has so many UTXOs, and mines blocks until every UTXO has the depth `deposit`.
-    pub(crate) async fn bury_deposits(&self, utxos: usize) -> anyhow::Result<()> {
+    pub async fn bury_deposits(&self, utxos: usize) -> anyhow::Result<()> {
         // Members seldom read a wallet with many UTXOs, because that takes long.
         let within = READY_WITHIN + Duration::from_millis(5) * utxos as u32;
         self.fleet.await_coins(utxos, within).await?;
@@ -205,11 +229,6 @@ impl Profile {
     }
 }
 
-pub(crate) fn igra_binary() -> anyhow::Result<PathBuf> {
-    let igra = Some(signer_binary(None)?.with_file_name("igra")).filter(|igra| igra.is_file());
-    igra.context("`igra` is not beside this program: build it with `cargo build --workspace`")
-}
-
 async fn start_signers(fleet: &mut Fleet, options: &TestbedOptions) -> anyhow::Result<()> {
     let mut depths = options.profile.depths();
     depths.final_ = options.final_depth.unwrap_or(depths.final_);
@@ -218,15 +237,17 @@ async fn start_signers(fleet: &mut Fleet, options: &TestbedOptions) -> anyhow::R
     }
     fleet.require_approval()?;
     fleet.change_policy(|policy| policy.destinations.anyone = true)?;
+    let daily_limit =
+        options.funds.saturating_add(options.reserve.as_ref().map_or(Sompi::ZERO, |it| it.funds));
     match options.profile {
         Profile::Quick => fleet.start_signers()?,
-        Profile::Production | Profile::Prepared => start_secured(fleet, options.funds).await?,
+        Profile::Production | Profile::Prepared => start_secured(fleet, daily_limit).await?,
     }
     fleet.await_ready(READY_WITHIN).await
 }
 
 fn fleet_options(options: &TestbedOptions, kaspa_node: String) -> anyhow::Result<FleetOptions> {
-    let mut policy = PolicyFile::default();
+    let mut policy = options.policy.clone();
     policy.batch.wait_ms = Some(options.batch_wait_ms);
     if options.consolidates {
         policy.consolidate = Some(ConsolidateRule { coins: 1_000, max_sompi_per_gram: 100 });

@@ -16,14 +16,14 @@ use serde::Serialize;
 use tokio::time::{interval, sleep};
 
 use self::chain_log::ChainLog;
-use super::{LONE_RATE, Percentiles, funds_for};
+use super::{
+    LONE_RATE, Percentiles,
+    compare::{self, Compared},
+    funds_for,
+};
 use crate::{
-    Profile, Signer, Testbed, TestbedOptions,
-    deposits::{self, Forwarder},
-    load::{self, LoadReport, WARM_UP},
-    percentiles::percentiles,
-    progress::Progress,
-    testbed::BLOCK_INTERVAL,
+    Profile, Service, Signer, Testbed, TestbedOptions, deposits, load::WARM_UP, percentiles::percentiles,
+    progress::Progress, testbed::BLOCK_INTERVAL,
 };
 
 /// It is too small to pay one of the benchmark's payments.
@@ -78,12 +78,6 @@ struct Figures {
     signer_peak_mib: Compared<f64>,
 }
 
-#[derive(Clone, Copy, Serialize)]
-struct Compared<T> {
-    measured: T,
-    floor: T,
-}
-
 struct Bench<'a> {
     testbed: &'a Testbed,
     plan: &'a DepositsPlan,
@@ -118,8 +112,8 @@ impl Bench<'_> {
         let before = self.pay("before any deposit", seconds).await?;
         let signer_before = self.signer_peak_mib();
 
-        let mut smallest = Forwarder::start(fleet, &node.rpc_url(), 1)?;
-        smallest.await_scan(SCANNED_WITHIN).await?;
+        let mut smallest = deposits::start_forwarder(fleet, &node.rpc_url(), 1)?;
+        deposits::await_scan(&smallest, SCANNED_WITHIN).await?;
         let least_mib = peak_mib(&smallest)?;
         smallest.kill().await?;
         let (mut forwarder, scan_seconds) = self.scan().await?;
@@ -154,30 +148,17 @@ impl Bench<'_> {
         })
     }
 
-    /// The latency of payments at a light load. The floor is that of the control group. Both pay at the same time, because
-    /// the speed of a machine drifts by more than the difference between them.
     async fn pay(&self, when: &str, seconds: u32) -> anyhow::Result<Compared<Percentiles>> {
-        let Testbed { fleet, control, node, .. } = self.testbed;
-        let control = control.as_ref().context("the testbed has no control group")?;
-        self.progress.say(format!("paying for {seconds} s {when}"));
-        let reports = load::compare([fleet, control], node, LONE_RATE, seconds, &self.progress).await?;
-        for LoadReport { refused, not_submitted: unpaid, .. } in &reports {
-            ensure!(
-                refused + unpaid == 0,
-                "{when}, {refused} requests were refused and {unpaid} were not paid"
-            );
-        }
-        let [measured, floor] = reports.map(|report| report.event_to_submitted_ms);
-        Ok(Compared { measured, floor })
+        compare::payments(self.testbed, when, seconds, &self.progress).await
     }
 
     /// Starts the forwarder, and measures the time until it has derived and scanned all addresses.
-    async fn scan(&self) -> anyhow::Result<(Forwarder, Compared<f64>)> {
+    async fn scan(&self) -> anyhow::Result<(Service, Compared<f64>)> {
         let Testbed { fleet, node, .. } = self.testbed;
         self.progress.say(format!("starting a forwarder for {} accounts", self.plan.accounts));
         let (began, forwarder) =
-            (Instant::now(), Forwarder::start(fleet, &node.rpc_url(), self.plan.accounts)?);
-        forwarder.await_scan(SCANNED_WITHIN).await?;
+            (Instant::now(), deposits::start_forwarder(fleet, &node.rpc_url(), self.plan.accounts)?);
+        deposits::await_scan(&forwarder, SCANNED_WITHIN).await?;
         let measured = began.elapsed().as_secs_f64();
         let watched = forwarder.metric("watched_accounts").await.context("the forwarder does not respond")?;
         self.progress.say(format!("requesting the UTXOs of {watched} addresses with a plain client"));
@@ -216,7 +197,7 @@ impl Bench<'_> {
 
     /// Forwards a second, of deposits that are all deep enough. A plain client submits one half, and then a new forwarder
     /// finds the other half with its scan.
-    async fn pile_up(&self, forwarder: &mut Forwarder) -> anyhow::Result<Compared<f64>> {
+    async fn pile_up(&self, forwarder: &mut Service) -> anyhow::Result<Compared<f64>> {
         let (Testbed { fleet, node, .. }, plan) = (self.testbed, self.plan);
         forwarder.kill().await?;
         self.progress.say(format!("making {} deposits while no forwarder runs", plan.pile));
@@ -227,13 +208,13 @@ impl Bench<'_> {
         let (own, plain) = forwards.split_at(forwards.len() / 2);
         let mut log = ChainLog::start(node).await?;
         self.progress.say("forwarding one half with a plain client");
-        tokio::try_join!(floor::submit(node, plain), log.await_all(plain, &self.progress))?;
+        tokio::try_join!(compare::submit(node, plain), log.await_all(plain, &self.progress))?;
         self.progress.say("forwarding the other half with the forwarder");
         forwarder.restart().await?;
         let forwarded = log.await_all(own, &self.progress).await;
         forwarded
             .with_context(|| format!("if the forwarder is paused, lower --pile\n{}", forwarder.log()))?;
-        forwarder.await_scan(SCANNED_WITHIN).await?;
+        deposits::await_scan(forwarder, SCANNED_WITHIN).await?;
         Ok(Compared { measured: log.per_second(own)?, floor: log.per_second(plain)? })
     }
 
@@ -280,24 +261,16 @@ impl Bench<'_> {
 
 impl Figures {
     fn print(&self) {
-        let row = |name: &str, Compared { measured, floor }: Compared<f64>| {
-            eprintln!("{name:<44}{measured:>12.1}{floor:>12.1}{:>12.2}", measured / floor);
-        };
-        eprintln!("\n{:<44}{:>12}{:>12}{:>12}", "", "measured", "floor", "ratio");
-        row("forwarder's peak memory, MiB", self.forwarder_peak_mib);
-        row("start and scan, s", self.scan_seconds);
-        row("forwards a second", self.forwards_per_second);
-        for (name, Compared { measured, floor }) in [
-            ("depth → forward accepted", self.depth_to_accepted_ms),
-            ("payment before any deposit", self.payment_before_deposits_ms),
-            ("payment while forwarding", self.payment_while_forwarding_ms),
-            ("payment after the pile", self.payment_after_pile_ms),
-            ("payment against a small pile", self.payment_against_small_pile_ms),
-        ] {
-            row(&format!("{name}, p50 in ms"), Compared { measured: measured.p50, floor: floor.p50 });
-            row(&format!("{name}, p95 in ms"), Compared { measured: measured.p95, floor: floor.p95 });
-        }
-        row("largest signer's peak memory, MiB", self.signer_peak_mib);
+        compare::print_heading();
+        self.forwarder_peak_mib.print("forwarder's peak memory, MiB");
+        self.scan_seconds.print("start and scan, s");
+        self.forwards_per_second.print("forwards a second");
+        self.depth_to_accepted_ms.print("depth → forward accepted");
+        self.payment_before_deposits_ms.print("payment before any deposit");
+        self.payment_while_forwarding_ms.print("payment while forwarding");
+        self.payment_after_pile_ms.print("payment after the pile");
+        self.payment_against_small_pile_ms.print("payment against a small pile");
+        self.signer_peak_mib.print("largest signer's peak memory, MiB");
     }
 }
 
@@ -307,7 +280,7 @@ fn forwards_of(group: &Group, payments: &[(u32, Sompi)], utxos: Vec<Outpoint>) -
     paid.filter_map(|(&(account, amount), utxo)| deposits.forward(Account(account), utxo, amount)).collect()
 }
 
-fn peak_mib(forwarder: &Forwarder) -> anyhow::Result<f64> {
+fn peak_mib(forwarder: &Service) -> anyhow::Result<f64> {
     let kib = forwarder
         .peak_memory_kib()
         .with_context(|| format!("the forwarder has ended\n{}", forwarder.log()))?;

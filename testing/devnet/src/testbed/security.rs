@@ -12,8 +12,12 @@ use igra_group::Sompi;
 use serde_json::json;
 use tokio::{process::Command, time::sleep};
 
-use super::{CERTIFICATE, READY_WITHIN, igra_binary};
-use crate::{Fleet, fleet::keygen, signer_binary};
+use super::READY_WITHIN;
+use crate::{
+    Fleet,
+    fleet::{CERTIFICATE, igra_binary, keygen},
+    signer_binary,
+};
 
 const OWNERS: [&str; 3] = ["anna", "bo", "cy"];
 
@@ -68,7 +72,8 @@ async fn require_tls_and_token(fleet: &mut Fleet) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Adds a daily limit and an approval tier, and has two of three owners sign the policy with a timelock of a day.
+/// Adds a daily limit and an approval tier unless the policy has its own, and has two of three owners sign it with a
+/// timelock of a day.
 async fn sign_policy(fleet: &Fleet, daily_limit: Sompi) -> anyhow::Result<SignedPolicy> {
     let mut keys: Vec<Approver> = Vec::new();
     for name in OWNERS {
@@ -88,7 +93,12 @@ async fn sign_policy(fleet: &Fleet, daily_limit: Sompi) -> anyhow::Result<Signed
     };
     fleet.change_policy(|policy| {
         policy.approvers.extend(keys.clone());
-        (policy.volumes, policy.restrictions) = (limits.volumes.clone(), limits.restrictions.clone());
+        if policy.volumes.is_empty() {
+            policy.volumes.clone_from(&limits.volumes);
+        }
+        if policy.restrictions.above.is_empty() {
+            policy.restrictions.above.clone_from(&limits.restrictions.above);
+        }
     })?;
     let configs: String =
         fleet.signers.iter().map(|signer| format!(" --config {}/config.yaml", signer.name)).collect();

@@ -4,10 +4,7 @@
 use std::{fs, slice::from_ref, time::Duration};
 
 use igra_config::{ConsolidateRule, PolicyFile, PredecessorConfig};
-use igra_devnet::{
-    Node, NodeOptions,
-    deposits::{self, Forwarder},
-};
+use igra_devnet::{Node, NodeOptions, Service, deposits};
 use igra_group::{Network, SOMPI_PER_KAS, Sompi};
 use igra_scripts::deposit::{Account, Deposits, FORWARD_FEE, MINIMUM};
 use igra_tx::{Outpoint, kaspa};
@@ -86,7 +83,7 @@ async fn two_forwarders_that_are_killed_in_turn_and_a_faster_stranger_credit_eac
 
     credited(&world, expected).await;
     for forwarder in forwarders {
-        forwarder.await_scan(PATIENCE).await.unwrap();
+        deposits::await_scan(&forwarder, PATIENCE).await.unwrap();
         is(&forwarder, READY, 0).await;
         is(&forwarder, r#"trouble{kind="rejected"}"#, 0).await;
     }
@@ -281,10 +278,11 @@ async fn after_a_move_it_forwards_to_the_old_group_and_does_not_accept_the_new_m
     move_to(&world, &old).await;
     world.until_group(0, |group| group["predecessor"]["begun"].is_number()).await;
     let utxo = deposits::pay(&world.node, &old.group, &[(13, DEPOSIT)]).await.unwrap()[0];
-    let misled = Forwarder::start_with_members(&old, &world.fleet, &world.node.rpc_url(), ACCOUNTS).unwrap();
+    let misled =
+        deposits::start_forwarder_with_members(&old, &world.fleet, &world.node.rpc_url(), ACCOUNTS).unwrap();
     paused(&world, &misled, "is a member of another group").await;
 
-    let forwarder = Forwarder::start(&old, &world.node.rpc_url(), ACCOUNTS).unwrap();
+    let forwarder = deposits::start_forwarder(&old, &world.node.rpc_url(), ACCOUNTS).unwrap();
 
     let new = std::mem::replace(&mut world.fleet, old);
     // The old group's feed also has its funds, their transfer and the fee for it.
@@ -309,9 +307,9 @@ async fn on_request(depth: u64) -> World {
 }
 
 /// A forwarder that has scanned all addresses, and is not paused.
-async fn started(world: &World) -> Forwarder {
-    let forwarder = Forwarder::start(&world.fleet, &world.node.rpc_url(), ACCOUNTS).unwrap();
-    forwarder.await_scan(PATIENCE).await.unwrap();
+async fn started(world: &World) -> Service {
+    let forwarder = deposits::start_forwarder(&world.fleet, &world.node.rpc_url(), ACCOUNTS).unwrap();
+    deposits::await_scan(&forwarder, PATIENCE).await.unwrap();
     let is_ready = async || match forwarder.get("/health/ready").await.unwrap() {
         (200, _) => Ok(()),
         (_, cause) => Err(cause),
@@ -345,15 +343,15 @@ async fn contested_input(world: &World) -> (TransactionInput, Transaction) {
     (input, Transaction::new(kaspa::VERSION, inputs, outputs, 0, SUBNETWORK_ID_NATIVE, 0, Vec::new()))
 }
 
-async fn is(forwarder: &Forwarder, series: &str, expected: u64) {
+async fn is(forwarder: &Service, series: &str, expected: u64) {
     forwarder.await_metric(series, |value| value as u64 == expected, PATIENCE).await.unwrap();
 }
 
-async fn at_least(forwarder: &Forwarder, series: &str, least: u64) {
+async fn at_least(forwarder: &Service, series: &str, least: u64) {
     forwarder.await_metric(series, |value| value as u64 >= least, PATIENCE).await.unwrap();
 }
 
-async fn paused(world: &World, forwarder: &Forwarder, cause: &str) {
+async fn paused(world: &World, forwarder: &Service, cause: &str) {
     let says_so = async || match forwarder.get("/health/ready").await {
         Ok((503, text)) if text.contains(cause) => Ok(()),
         other => Err(format!("{other:?}")),
@@ -362,7 +360,7 @@ async fn paused(world: &World, forwarder: &Forwarder, cause: &str) {
 }
 
 /// Mines until the account's address has no UTXO.
-async fn emptied(world: &World, forwarder: &Forwarder, account: u32) {
+async fn emptied(world: &World, forwarder: &Service, account: u32) {
     let address = deposits::address(&world.fleet.group, account);
     let is_empty = async || {
         world.node.mine(1).await.unwrap();

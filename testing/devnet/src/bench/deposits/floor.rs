@@ -3,18 +3,15 @@
 use std::time::{Duration, Instant};
 
 use anyhow::Context;
-use futures::{StreamExt, TryStreamExt, stream};
 use igra_group::Group;
 use igra_scripts::deposit::{Account, Deposits};
-use kaspa_consensus_core::tx::Transaction;
 use kaspa_grpc_client::GrpcClient;
-use kaspa_rpc_core::{RpcTransaction, api::rpc::RpcApi};
+use kaspa_rpc_core::api::rpc::RpcApi;
 
 use crate::{Node, miner::simnet_address};
 
-// The forwarder has the same numbers.
+/// The forwarder has the same number.
 const PAGE: usize = 1_000;
-const SUBMITTED_AT_ONCE: usize = 16;
 
 /// The time of the requests for the UTXOs of so many accounts, without deriving their addresses.
 pub(super) async fn scan(node: &Node, group: &Group, accounts: u32) -> anyhow::Result<Duration> {
@@ -32,14 +29,4 @@ pub(super) async fn scan(node: &Node, group: &Group, accounts: u32) -> anyhow::R
     }
     client.disconnect().await?;
     Ok(took)
-}
-
-/// Submits transactions that are already built.
-pub(super) async fn submit(node: &Node, transactions: &[Transaction]) -> anyhow::Result<()> {
-    let client = GrpcClient::connect(node.rpc_url()).await?;
-    let submissions =
-        stream::iter(transactions).map(|it| client.submit_transaction(RpcTransaction::from(it), false));
-    submissions.buffer_unordered(SUBMITTED_AT_ONCE).try_collect::<Vec<_>>().await?;
-    client.disconnect().await?;
-    Ok(())
 }
