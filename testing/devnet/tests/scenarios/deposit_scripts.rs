@@ -153,13 +153,13 @@ async fn funded(node: &Node, attempt: &Attempt) -> Transaction {
     attempt.transaction(&outpoints)
 }
 
-async fn fund(node: &Node, script: &Script, amount: Sompi) -> Outpoint {
+pub async fn fund(node: &Node, script: &Script, amount: Sompi) -> Outpoint {
     let transaction = node.fund(&script.to_address(Network::Simnet).unwrap(), amount).await.unwrap();
     Outpoint { transaction: transaction.parse().unwrap(), index: 0 }
 }
 
 /// Returns the first output of the transaction.
-async fn accept(node: &Node, transaction: &Transaction, name: &str) -> Outpoint {
+pub async fn accept(node: &Node, transaction: &Transaction, name: &str) -> Outpoint {
     node.submit(transaction).await.expect(name);
     node.mine(3).await.unwrap();
     let seen = node.transaction(&transaction.id().to_string()).await.unwrap();

@@ -28,6 +28,7 @@ mod provisional;
 mod proxies;
 mod repeated;
 mod request_state;
+mod reserve;
 mod restored;
 mod small_coins;
 mod sources;
