@@ -11,7 +11,7 @@ pub(crate) mod watcher;
 
 use std::sync::Arc;
 
-use igra_core::UnixSeconds;
+use igra_core::{AcceptedTransaction, UnixSeconds};
 use igra_scripts::reserve::Reserve;
 use tokio::sync::watch;
 
@@ -52,6 +52,10 @@ impl SharedReserve {
 
     pub(crate) fn note_spend(&self, spend: ReserveSpend, at: UnixSeconds) {
         self.change(|view| view.spends.note(spend, at));
+    }
+
+    pub(crate) fn note_transaction(&self, transaction: &AcceptedTransaction, at: UnixSeconds) {
+        self.change(|view| view.spends.note_transaction(transaction, at));
     }
 
     fn change(&self, change: impl FnOnce(&mut View)) {

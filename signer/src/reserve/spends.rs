@@ -1,7 +1,8 @@
 //! Remembers when the reserve was last spent in each way, and finds the refills that the job would not have made.
 
-use igra_core::UnixSeconds;
+use igra_core::{AcceptedTransaction, UnixSeconds};
 use igra_group::Sompi;
+use igra_tx::{ProposalKind, payload};
 
 use crate::chain::ReserveSpend;
 
@@ -17,6 +18,7 @@ pub(super) struct Spends {
     frozen_refill: Option<UnixSeconds>,
     lock: Option<UnixSeconds>,
     take: Option<UnixSeconds>,
+    outside_spend: Option<UnixSeconds>,
     frozen_since: Option<UnixSeconds>,
     last_needed: Option<UnixSeconds>,
     /// The time of the first refill that is not judged yet, and the sum of all such refills.
@@ -44,8 +46,20 @@ impl Spends {
         }
     }
 
+    /// Notes if the group paid somebody without a request. The job would refill what a thief takes in this way.
+    pub(super) fn note_transaction(&mut self, transaction: &AcceptedTransaction, at: UnixSeconds) {
+        let explained = payload::read(&transaction.payload).map_or(0, |link| match link.kind {
+            ProposalKind::Pay => link.events.len(),
+            ProposalKind::Migrate => transaction.outputs.len(),
+            ProposalKind::Void | ProposalKind::Consolidate | ProposalKind::Sweep => 0,
+        });
+        if transaction.by_group && transaction.outputs.len() > transaction.pays.len() + explained {
+            self.outside_spend = Some(at);
+        }
+    }
+
     /// `spare` is what the group has above `low` and its waiting payments. It is None while the group needs a refill.
-    pub(super) fn judge(&mut self, spare: Option<Sompi>, now: UnixSeconds) {
+    pub(super) fn judge(&mut self, spare: Option<Sompi>, high: Sompi, now: UnixSeconds) {
         let age = |at: UnixSeconds| now.0.saturating_sub(at.0);
         if spare.is_none() {
             self.last_needed = Some(now);
@@ -55,27 +69,32 @@ impl Spends {
         };
         // The job can end a need before this member notices it. The group then depends on the refill.
         let was_needed = spare < Some(sum) || self.last_needed.is_some_and(|at| age(at) <= RECENT_SECONDS);
-        if !was_needed && age(at) <= RECENT_SECONDS {
+        let is_oversized = spare.is_some_and(|spare| spare.min(sum) > high);
+        if (!was_needed || is_oversized) && age(at) <= RECENT_SECONDS {
             self.unneeded_refill = Some(at);
         }
     }
 
     /// The last time of each kind, with its label for the metrics.
-    pub(super) fn last(&self) -> [(&'static str, Option<UnixSeconds>); 5] {
+    pub(super) fn last(&self) -> [(&'static str, Option<UnixSeconds>); 6] {
         [
             ("refill", self.refill),
             ("unneeded_refill", self.unneeded_refill),
             ("frozen_refill", self.frozen_refill),
             ("lock", self.lock),
             ("take", self.take),
+            ("outside_spend", self.outside_spend),
         ]
     }
 }
 
 #[cfg(test)]
 mod tests {
+    use igra_tx::{EventKey, Output, Script, TransactionId};
+
     use super::*;
 
+    const HIGH: Sompi = Sompi(600);
     const REFILL: ReserveSpend = ReserveSpend::Refill(Sompi(50));
 
     #[test]
@@ -88,13 +107,52 @@ mod tests {
             (Some(0), 100, 2_000, false),
         ] {
             let mut spends = Spends::default();
-            spends.judge(spare_before.map(Sompi), UnixSeconds(990));
+            spends.judge(spare_before.map(Sompi), HIGH, UnixSeconds(990));
             spends.note(REFILL, UnixSeconds(1_000));
             spends.note(REFILL, UnixSeconds(1_001));
 
-            spends.judge(Some(Sompi(spare_after)), UnixSeconds(judged_at));
+            spends.judge(Some(Sompi(spare_after)), HIGH, UnixSeconds(judged_at));
 
             assert_eq!(spends.unneeded_refill.is_some(), is_unneeded, "{spends:?}");
+        }
+    }
+
+    #[test]
+    fn a_large_refill_is_unneeded_unless_payments_use_it() {
+        for (spare, is_unneeded) in [(4_900, true), (200, false)] {
+            let mut spends = Spends::default();
+            spends.judge(None, HIGH, UnixSeconds(990));
+            spends.note(ReserveSpend::Refill(Sompi(5_000)), UnixSeconds(1_000));
+
+            spends.judge(Some(Sompi(spare)), HIGH, UnixSeconds(1_010));
+
+            assert_eq!(spends.unneeded_refill.is_some(), is_unneeded);
+        }
+    }
+
+    #[test]
+    fn an_output_of_the_group_that_is_neither_a_payment_nor_change_is_noticed() {
+        let pay = payload::encode(ProposalKind::Pay, &[EventKey::from_bytes([1; 32])], &Default::default());
+        for (payload, outputs, is_outside) in
+            [(vec![], 1, false), (vec![], 2, true), (pay.clone(), 2, false), (pay, 3, true)]
+        {
+            let output = Output { script: Script { version: 0, bytes: vec![] }, amount: HIGH };
+            let transaction = AcceptedTransaction {
+                id: TransactionId::from_bytes([1; 32]),
+                spends: vec![],
+                pays: vec![(outputs - 1, HIGH)],
+                outputs: vec![output; outputs as usize],
+                payload,
+                by_group: true,
+                by_predecessor: false,
+                signers: vec![],
+                body: vec![],
+            };
+            let mut spends = Spends::default();
+
+            spends.note_transaction(&transaction, UnixSeconds(5));
+
+            assert_eq!(spends.outside_spend.is_some(), is_outside, "{transaction:?}");
         }
     }
 

@@ -71,7 +71,7 @@ pub(super) fn report(shared: &SharedReserve, gauges: &ReserveGauges, now: UnixSe
     let status = view.status(now);
     gauges.show(&status, view.uncovered(now), &view.spends.last());
     let spare = view.wallet.demand.payable.checked_sub(view.marks.low.saturating_add(status.waiting_sompi.0));
-    shared.change(|view| view.spends.judge(spare, now));
+    shared.change(|view| view.spends.judge(spare, view.marks.high, now));
 }
 
 impl View {

@@ -42,7 +42,10 @@ impl ReserveReporter {
         if let Some(reserve) = self.shared.descriptor() {
             let wallet =
                 Wallet { demand: core.demand(reserve.script()), deposit_depth: group.depths.deposit };
-            self.shared.note_wallet(wallet, group.freezes().next().is_some(), utc_now());
+            // The refill job pauses in each of these cases.
+            let is_frozen =
+                group.freezes().next().is_some() || group.halt.is_some() || group.successor.is_some();
+            self.shared.note_wallet(wallet, is_frozen, utc_now());
         }
     }
 

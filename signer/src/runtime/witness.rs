@@ -14,14 +14,18 @@ use crate::{
 
 pub(crate) fn witness(books: Arc<Books>, reserve: SharedReserve, network: Network) -> Witness {
     let moment = |block: Place| Moment { daa_score: block.daa_score, time: block.made.0 };
+    let time = move |block: Place| if shows_time(network) { block.made } else { utc_now() };
     let watched = reserve.clone();
     let tell = move |witnessed: Witnessed| {
         let noted = match witnessed {
             Witnessed::ReserveSpent { block, spend } => {
-                return reserve.note_spend(spend, if shows_time(network) { block.made } else { utc_now() });
+                return reserve.note_spend(spend, time(block));
             }
             Witnessed::Unread { to } => books.note_unread(moment(to)),
             Witnessed::Blocks { after, removed, joined, transactions } => {
+                transactions
+                    .iter()
+                    .for_each(|seen| reserve.note_transaction(&seen.transaction, time(seen.block)));
                 let sightings = transactions.into_iter().map(|seen| Sighting {
                     transaction: seen.transaction,
                     block: moment(seen.block),

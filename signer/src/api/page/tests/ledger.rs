@@ -45,7 +45,7 @@ fn accepted_payments_that_the_core_does_not_list_are_counted() {
     let mut overview = trio.overview();
     overview.accepted.events.clear();
 
-    let payments = Payments::of(&overview, utc_now());
+    let payments = Payments::of(&overview, None, utc_now());
 
     let shown = section(&payments.under_way().into_string(), "under-way");
     assert!(shown.contains("not final yet: 1 payment."), "{shown}");

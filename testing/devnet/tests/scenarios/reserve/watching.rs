@@ -73,6 +73,15 @@ async fn dust_makes_the_balances_stale_but_hides_no_spend_and_stops_no_payment()
     refill(&world, &reserve).await;
     world.paid_once(&[world.pay("meanwhile", 0).await]).await;
     has_seen(&world, 0, "unneeded_refill").await;
+    let metrics = world.fleet.signers[0].api.metrics().await.unwrap();
+    assert!(
+        metrics.contains("\"outside_spend\"} 0") && metrics.contains("\"frozen_refill\"} 0"),
+        "{metrics}"
+    );
+    world.fleet.signers[0].command(&["halt", "--reason", "an unneeded refill"]).await.unwrap();
+    refill(&world, &reserve).await;
+    has_seen(&world, 0, "frozen_refill").await;
+    world.node.mine(2).await.unwrap();
     lock(&world, &reserve).await;
     has_seen(&world, 0, "lock").await;
     world.stop().await;
