@@ -989,10 +989,29 @@ tests:
     exp_alerts:
     - exp_labels: {namespace: shop, group: till, kind: unneeded_refill, severity: critical}
       exp_annotations:
-        summary: The reserve of group till was spent unexpectedly
+        summary: Funds of group till or its reserve were spent unexpectedly
         description: >-
-          The chain shows a spend of the reserve of shop/till that its refill job would not make: unneeded_refill. If no
-          owner made it, a key is stolen.
+          The chain shows a spend by shop/till or its reserve that Igra would
+          not make: unneeded_refill. If no key holder made it, a key is stolen.
+        runbook: docs/runbook.md#the-reserve-was-spent-unexpectedly
+
+# A thief spends the group's UTXOs.
+- interval: 1m
+  input_series:
+  - {series: 'igra_reserve_last_spend_timestamp_seconds{namespace="shop", group="till", kind="refill"}', values: 0 60+0x80}
+  - {series: 'igra_reserve_last_spend_timestamp_seconds{namespace="shop", group="till", kind="outside_spend"}', values: 0+0x9 600+0x70}
+  alert_rule_test:
+  - {alertname: IgraReserveUnexpectedSpend, eval_time: 5m, exp_alerts: []}
+  - {alertname: IgraReserveUnexpectedSpend, eval_time: 75m, exp_alerts: []}
+  - alertname: IgraReserveUnexpectedSpend
+    eval_time: 11m
+    exp_alerts:
+    - exp_labels: {namespace: shop, group: till, kind: outside_spend, severity: critical}
+      exp_annotations:
+        summary: Funds of group till or its reserve were spent unexpectedly
+        description: >-
+          The chain shows a spend by shop/till or its reserve that Igra would
+          not make: outside_spend. If no key holder made it, a key is stolen.
         runbook: docs/runbook.md#the-reserve-was-spent-unexpectedly
 
 # A refill during a freeze.
@@ -1007,10 +1026,10 @@ tests:
     exp_alerts:
     - exp_labels: {namespace: shop, group: till, severity: critical}
       exp_annotations:
-        summary: The frozen group till was refilled
+        summary: The stopped group till was refilled
         description: >-
-          Funds left the reserve of shop/till during a freeze, in which the refill job pauses. If no owner did that,
-          lock the reserve now.
+          Funds left the reserve of shop/till during a freeze, halt or move,
+          in which the refill job pauses. If no owner did that, lock the reserve now.
         runbook: docs/runbook.md#the-reserve-was-spent-unexpectedly
 
 # Dust reaches the cold address. Then the owners lock the reserve, and take it.

@@ -593,24 +593,24 @@ groups:
   - alert: IgraReserveUnexpectedSpend
     expr: |
       time() - max by (namespace, group, kind) (
-        igra_reserve_last_spend_timestamp_seconds{kind=~"unneeded_refill|lock|take"} > 0
+        igra_reserve_last_spend_timestamp_seconds{kind=~"unneeded_refill|lock|take|outside_spend"} > 0
       ) < 3600
     labels: {severity: critical}
     annotations:
-      summary: The reserve of group {{ $labels.group }} was spent unexpectedly
+      summary: Funds of group {{ $labels.group }} or its reserve were spent unexpectedly
       description: >-
-        The chain shows a spend of the reserve of {{ $labels.namespace }}/{{ $labels.group }} that its refill job would
-        not make: {{ $labels.kind }}. If no owner made it, a key is stolen.
+        The chain shows a spend by {{ $labels.namespace }}/{{ $labels.group }} or its reserve that Igra would
+        not make: {{ $labels.kind }}. If no key holder made it, a key is stolen.
       runbook: docs/runbook.md#the-reserve-was-spent-unexpectedly
 
   - alert: IgraReserveRefillWhileFrozen
     expr: time() - max by (namespace, group) (igra_reserve_last_spend_timestamp_seconds{kind="frozen_refill"} > 0) < 3600
     labels: {severity: critical}
     annotations:
-      summary: The frozen group {{ $labels.group }} was refilled
+      summary: The stopped group {{ $labels.group }} was refilled
       description: >-
-        Funds left the reserve of {{ $labels.namespace }}/{{ $labels.group }} during a freeze, in which the refill job
-        pauses. If no owner did that, lock the reserve now.
+        Funds left the reserve of {{ $labels.namespace }}/{{ $labels.group }} during a freeze, halt or move,
+        in which the refill job pauses. If no owner did that, lock the reserve now.
       runbook: docs/runbook.md#the-reserve-was-spent-unexpectedly
 
   # Anyone can send dust to the cold address, so less than 1 KAS is ignored.

@@ -17,7 +17,8 @@ use crate::{
 const FLAGS: &str = "--balance 2000 --share 20% --window 10s --low 40 --target 100 --high 200";
 /// The payments of each round in KAS. They stay below the approval tier, and add up to more than the mark `high`.
 const ROUNDS: [[u64; 5]; 3] = [[36, 41, 42, 47, 48], [37, 40, 43, 46, 49], [35, 38, 39, 44, 45]];
-/// The lock alone may pay 2 KAS for each UTXO.
+const REHEARSAL_KAS: u64 = 10;
+/// Each of the two locks may pay 2 KAS.
 const MOST_FEES_KAS: u64 = 5;
 
 pub async fn continue_through_everything(stage: &Stage) -> Result<String> {
@@ -96,8 +97,6 @@ async fn found_successor(bank: &Bank<'_>, old: &Reserve) -> Result<(Reserve, Str
     shell.edit("firm2-policy.yaml", |spec| spec["reserve"] = new.rule.clone())?;
     bank.sign("firm2-policy.yaml").await?;
     shell.run(&format!("{init}; cp firm2-group.yaml firm2-policy.yaml git")).await?;
-    shell.edit("git/firm2-group.yaml", |spec| spec["reserve"] = new.job())?;
-    new.create_secret(shell, GROUP).await?;
     Ok((new, String::new()))
 }
 
@@ -122,15 +121,32 @@ async fn move_reserve(bank: &Bank<'_>, old: &Reserve, new: &Reserve) -> Result<(
         format!("cp recovered.json reserve.json; igra reserve lock --key cold3.key --node {node} --yes");
     bank.shell.run(&lock).await?;
     prints(bank, "igra status firm", &format!("are locked at {}", old.cold_address)).await?;
+    rehearse(bank, new).await?;
     let take = format!(
         "igra reserve take --to {to} --node {node}
          for owner in cold1 cold2; do igra reserve sign take.json --to {to} --key $owner.key --yes; done
          igra reserve send take.json --node {node}"
     );
     bank.shell.run(&take).await?;
+    bank.shell.edit("git/firm2-group.yaml", |spec| spec["reserve"] = new.job())?;
+    new.create_secret(&bank.shell, GROUP).await?;
     bank.shell.edit("git/group.yaml", |spec| spec["reserve"] = Value::Null)?;
     bank.sync().await?;
     Ok(((), String::new()))
+}
+
+async fn rehearse(bank: &Bank<'_>, new: &Reserve) -> Result<()> {
+    let (node, to) = (bank.node.endpoint(), bank.address(SUCCESSOR).await?);
+    bank.node.fund(&new.address, &REHEARSAL_KAS.to_string()).await?;
+    prints(bank, "igra status firm2", &format!("holds {REHEARSAL_KAS} KAS")).await?;
+    let commands = format!(
+        "new() {{ igra reserve $@ --descriptor firm2-reserve.json; }}
+         new lock --key firm2-refill.key --node {node} --yes
+         new take --rehearsal --to {to} --node {node}
+         for key in cold?.key; do new sign rehearsal.json --rehearsal --to {to} --key $key --yes; done
+         new send rehearsal.json --rehearsal --node {node}"
+    );
+    bank.shell.run(&commands).await.map(drop)
 }
 
 async fn funds_add_up(bank: &Bank<'_>, new: &Reserve) -> Result<String> {
@@ -141,7 +157,7 @@ async fn funds_add_up(bank: &Bank<'_>, new: &Reserve) -> Result<String> {
             node.balance(&successor),
             node.balance(&new.address)
         )?;
-        let fees = Sompi((FUNDS_KAS * SOMPI_PER_KAS).abs_diff(paid.0 + working.0 + kept.0));
+        let fees = Sompi(((FUNDS_KAS + REHEARSAL_KAS) * SOMPI_PER_KAS).abs_diff(paid.0 + working.0 + kept.0));
         let found =
             format!("paid {paid} and {fees} of fees; the successor has {working}, and its reserve {kept}");
         Ok(if fees.0 < MOST_FEES_KAS * SOMPI_PER_KAS { Ok(found) } else { Err(found) })
