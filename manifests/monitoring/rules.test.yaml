@@ -1084,6 +1084,23 @@ tests:
           Waiting payments of shop/till need more than the reserve can release now.
         runbook: docs/runbook.md#the-reserve-does-not-refill-the-group
 
+# The balance passes the mark `high`, and stays there.
+- interval: 1m
+  input_series:
+  - {series: 'igra_wallet_sompi{namespace="shop", group="till"}', values: 600+0x9 601+0x130}
+  - {series: 'igra_reserve_mark_sompi{namespace="shop", group="till", mark="low"}', values: 100+0x140}
+  - {series: 'igra_reserve_mark_sompi{namespace="shop", group="till", mark="high"}', values: 600+0x140}
+  alert_rule_test:
+  - {alertname: IgraSurplusNotReturned, eval_time: 125m, exp_alerts: []}
+  - alertname: IgraSurplusNotReturned
+    eval_time: 131m
+    exp_alerts:
+    - exp_labels: {namespace: shop, group: till, severity: warning}
+      exp_annotations:
+        summary: Group till keeps funds that belong in its reserve
+        description: The balance of shop/till has been above reserve.high for two hours.
+        runbook: docs/runbook.md#the-reserve-does-not-refill-the-group
+
 # The refill job disappears.
 - interval: 1m
   input_series:

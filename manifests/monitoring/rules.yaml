@@ -646,6 +646,16 @@ groups:
         Waiting payments of {{ $labels.namespace }}/{{ $labels.group }} need more than the reserve can release now.
       runbook: docs/runbook.md#the-reserve-does-not-refill-the-group
 
+  # This also fires if no job was ever started. Mining rewards can be returned only after an hour.
+  - alert: IgraSurplusNotReturned
+    expr: max by (namespace, group) (igra_wallet_sompi > ignoring (mark) igra_reserve_mark_sompi{mark="high"})
+    for: 2h
+    labels: {severity: warning}
+    annotations:
+      summary: Group {{ $labels.group }} keeps funds that belong in its reserve
+      description: The balance of {{ $labels.namespace }}/{{ $labels.group }} has been above reserve.high for two hours.
+      runbook: docs/runbook.md#the-reserve-does-not-refill-the-group
+
   - alert: IgraRefillJobDown
     expr: |
       max by (namespace, group) (max_over_time(up{job="igra-reserve"}[1d]))

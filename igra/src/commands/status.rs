@@ -163,6 +163,11 @@ fn print_group(cluster: &Cluster, group: &SignerGroup, status: &SignerGroupStatu
     for trouble in troubles_beside_members(status) {
         println!("         {}", visible(&trouble));
     }
+    if status.reserve.is_some() && group.spec.reserve.is_none() {
+        println!(
+            "         no refill job is declared: set the SignerGroup's spec.reserve, unless one runs elsewhere"
+        );
+    }
     if let Some(policy) = condition(ConditionType::PolicyProgrammed) {
         println!("policy   {}", policy.message);
     }
