@@ -122,7 +122,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: 'The rules for a SignerGroup''s payments: what the group may pay, and who may request payments. This version has 94 fields'
+        description: 'The rules for a SignerGroup''s payments: what the group may pay, and who may request payments. This version has 109 fields'
         properties:
           metadata:
             properties:
@@ -398,6 +398,98 @@ spec:
                   type: string
                 maxItems: 1024
                 type: array
+              reserve:
+                description: |-
+                  Optional and unaudited. A reserve holds most funds at an address from which the chain releases only a share to
+                  the group in each window. `igra reserve new` prints this block. Payments to the reserve skip `amount.max`,
+                  approval tiers and spending limits.
+                properties:
+                  address:
+                    description: |-
+                      The reserve address. It must be the one that follows from the group's address, `owners`, `threshold`,
+                      `refillKey`, `share`, `window`, `maxFee` and `recovery`.
+                    maxLength: 90
+                    type: string
+                  formerAddresses:
+                    description: |-
+                      The addresses of earlier reserves, including a predecessor's. Past payments to them do not count in spending
+                      limits, and new payments to them are denied.
+                    items:
+                      maxLength: 90
+                      type: string
+                    maxItems: 16
+                    type: array
+                  high:
+                    description: The job returns the surplus to the reserve when the group's balance is above this amount, in KAS and in quotes.
+                    pattern: ^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$
+                    type: string
+                  low:
+                    description: The job refills the group when its balance is below this amount, in KAS and in quotes.
+                    pattern: ^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$
+                    type: string
+                  maxFee:
+                    default: '2'
+                    description: The maximum fee of a refill or lock, in KAS and in quotes.
+                    pattern: ^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$
+                    type: string
+                  owners:
+                    description: The Schnorr public keys of the reserve's owners, in hex.
+                    items:
+                      pattern: ^[0-9a-f]{64}$
+                      type: string
+                    maxItems: 7
+                    minItems: 1
+                    type: array
+                  recovery:
+                    description: Lets fewer owners take funds that have been locked for a long time.
+                    properties:
+                      after:
+                        description: How long the funds must have been at the cold address, for example `4320h`.
+                        pattern: ^[1-9][0-9]{0,4}(h([0-9]{1,5}m)?([0-9]{1,5}s)?|m([0-9]{1,5}s)?|s)$
+                        type: string
+                      threshold:
+                        description: How many owners must sign a recovery.
+                        format: int32
+                        maximum: 7
+                        minimum: 1
+                        type: integer
+                    required:
+                    - after
+                    - threshold
+                    type: object
+                  refillKey:
+                    description: The Schnorr public key of the refill job, in hex. It must have no other role in the policy.
+                    pattern: ^[0-9a-f]{64}$
+                    type: string
+                  share:
+                    default: 5%
+                    description: The share of the reserve that refills can release in one window, from "0.01%" to "50%".
+                    pattern: ^[0-9]{1,2}([.][0-9]{1,2})?%$
+                    type: string
+                  target:
+                    description: The balance that a refill or the return of a surplus aims for, in KAS and in quotes.
+                    pattern: ^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$
+                    type: string
+                  threshold:
+                    description: How many owners must sign to take funds out of the reserve.
+                    format: int32
+                    maximum: 7
+                    minimum: 1
+                    type: integer
+                  window:
+                    default: 24h
+                    description: How old a UTXO of the reserve must be before a refill can spend it.
+                    pattern: ^[1-9][0-9]{0,4}(h([0-9]{1,5}m)?([0-9]{1,5}s)?|m([0-9]{1,5}s)?|s)$
+                    type: string
+                required:
+                - address
+                - high
+                - low
+                - owners
+                - refillKey
+                - target
+                - threshold
+                type: object
               signed:
                 description: |-
                   A copy of these rules with the signatures of the group's owners, written by `igra policy sign`. A member whose
@@ -1167,7 +1259,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: An m-of-n Kaspa multisig wallet and its signers. This version has 512 fields
+        description: An m-of-n Kaspa multisig wallet and its signers. This version has 520 fields
         properties:
           metadata:
             properties:
@@ -1305,7 +1397,8 @@ spec:
               backup:
                 description: |-
                   Backs the group up to an S3 bucket at a fixed interval, from the pod `GROUP--backup-0`. The condition
-                  `BackupReady` shows whether the last backup succeeded.
+                  `BackupReady` shows whether the last backup succeeded. The Secret `GROUP--backup` holds the pod's credentials, and
+                  its key `ALLOW` must permit `to`, `keep` and `every`.
                 properties:
                   egressPorts:
                     description: |-
@@ -1384,22 +1477,6 @@ spec:
                       checksum:
                         description: Set to true to send a SHA-256 checksum with each upload, which a bucket with Object Lock requires.
                         type: boolean
-                      credentialsSecretRef:
-                        description: |-
-                          The Secret with the keys `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`. It may also have `AWS_SESSION_TOKEN`,
-                          `AWS_REGION`, `AWS_ENDPOINT_URL` and `AWS_CHECKSUM_ALGORITHM`. Delete the pod after you change the Secret.
-                        properties:
-                          name:
-                            description: The name of the object, which must be in the same namespace.
-                            maxLength: 253
-                            minLength: 1
-                            type: string
-                            x-kubernetes-validations:
-                            - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
-                              rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
-                        required:
-                        - name
-                        type: object
                       endpoint:
                         description: The URL of a server other than Amazon's. Replaces `AWS_ENDPOINT_URL` of the Secret.
                         maxLength: 512
@@ -1412,36 +1489,17 @@ spec:
                         type: string
                       roleArn:
                         description: |-
-                          For workload identity, instead of `credentialsSecretRef`: the IAM role that the pod assumes with a token of its
-                          ServiceAccount. The token's audience is `sts.amazonaws.com`.
+                          For workload identity, if the companion's Secret has no `AWS_ACCESS_KEY_ID`: the IAM role that the pod assumes
+                          with a token of its ServiceAccount. The token's audience is `sts.amazonaws.com`.
                         maxLength: 2048
                         pattern: ^arn:\S+$
                         type: string
                     type: object
-                    x-kubernetes-validations:
-                    - message: set only one of credentialsSecretRef and roleArn
-                      rule: '!has(self.credentialsSecretRef) || !has(self.roleArn)'
                   to:
                     description: The backup location, as `s3://BUCKET/PREFIX`. Each group gets its own subdirectory.
                     maxLength: 512
                     pattern: ^s3://[^\s/]+(/\S*)?$
                     type: string
-                  tokenSecretRef:
-                    description: |-
-                      The Secret whose key `api.token` holds a token for the group's API. The token needs the role `read`, and the
-                      relayer's also needs `submit`. Required unless `spec.api.auth` is `none`.
-                    properties:
-                      name:
-                        description: The name of the object, which must be in the same namespace.
-                        maxLength: 253
-                        minLength: 1
-                        type: string
-                        x-kubernetes-validations:
-                        - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
-                          rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
-                    required:
-                    - name
-                    type: object
                 required:
                 - to
                 type: object
@@ -1498,6 +1556,7 @@ spec:
                 description: |-
                   Moves deposits from their deposit addresses to the group, from the pod `GROUP--forwarder-0`. The condition
                   `ForwarderReady` shows whether the forwarder works.
+                  The Secret `GROUP--forwarder` holds the pod's `api.token`.
                 properties:
                   accounts:
                     description: How many accounts you have, from account 0. A tenth more, and at least 1000 more, are forwarded as a margin.
@@ -1583,22 +1642,6 @@ spec:
                             - message: memory must be a positive quantity, for example 10Gi or 500m
                               rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
                         type: object
-                    type: object
-                  tokenSecretRef:
-                    description: |-
-                      The Secret whose key `api.token` holds a token for the group's API. The token needs the role `read`, and the
-                      relayer's also needs `submit`. Required unless `spec.api.auth` is `none`.
-                    properties:
-                      name:
-                        description: The name of the object, which must be in the same namespace.
-                        maxLength: 253
-                        minLength: 1
-                        type: string
-                        x-kubernetes-validations:
-                        - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
-                          rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
-                    required:
-                    - name
                     type: object
                 required:
                 - accounts
@@ -3329,7 +3372,8 @@ spec:
               relayer:
                 description: |-
                   Delivers the messages of a Hyperlane bridge to the group, from the pod `GROUP--relayer-0`. The condition
-                  `RelayerReady` shows whether the relayer works. Its PVC is kept when you remove this field.
+                  `RelayerReady` shows whether the relayer works. Its PVC is kept when you remove this field. The Secret
+                  `GROUP--relayer` holds the pod's `api.token` and `ORIGIN_RPC`, and its key `ALLOW` must permit `mailbox` and `depth`.
                 properties:
                   callsPerSecond:
                     description: The maximum number of calls per second to the origin chain's node. Defaults to 5.
@@ -3388,22 +3432,6 @@ spec:
                     maximum: 1000000000
                     minimum: 1
                     type: integer
-                  originSecretRef:
-                    description: |-
-                      The Secret whose key `ORIGIN_RPC` holds the URL of a node of the origin chain. If the URL's port is not 443, add
-                      it to `egressPorts`.
-                    properties:
-                      name:
-                        description: The name of the object, which must be in the same namespace.
-                        maxLength: 253
-                        minLength: 1
-                        type: string
-                        x-kubernetes-validations:
-                        - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
-                          rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
-                    required:
-                    - name
-                    type: object
                   poll:
                     description: How long the relayer waits when there is nothing to do. Defaults to `2s`.
                     maxLength: 20
@@ -3475,22 +3503,6 @@ spec:
                       checksum:
                         description: Set to true to send a SHA-256 checksum with each upload, which a bucket with Object Lock requires.
                         type: boolean
-                      credentialsSecretRef:
-                        description: |-
-                          The Secret with the keys `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`. It may also have `AWS_SESSION_TOKEN`,
-                          `AWS_REGION`, `AWS_ENDPOINT_URL` and `AWS_CHECKSUM_ALGORITHM`. Delete the pod after you change the Secret.
-                        properties:
-                          name:
-                            description: The name of the object, which must be in the same namespace.
-                            maxLength: 253
-                            minLength: 1
-                            type: string
-                            x-kubernetes-validations:
-                            - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
-                              rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
-                        required:
-                        - name
-                        type: object
                       endpoint:
                         description: The URL of a server other than Amazon's. Replaces `AWS_ENDPOINT_URL` of the Secret.
                         maxLength: 512
@@ -3503,15 +3515,12 @@ spec:
                         type: string
                       roleArn:
                         description: |-
-                          For workload identity, instead of `credentialsSecretRef`: the IAM role that the pod assumes with a token of its
-                          ServiceAccount. The token's audience is `sts.amazonaws.com`.
+                          For workload identity, if the companion's Secret has no `AWS_ACCESS_KEY_ID`: the IAM role that the pod assumes
+                          with a token of its ServiceAccount. The token's audience is `sts.amazonaws.com`.
                         maxLength: 2048
                         pattern: ^arn:\S+$
                         type: string
                     type: object
-                    x-kubernetes-validations:
-                    - message: set only one of credentialsSecretRef and roleArn
-                      rule: '!has(self.credentialsSecretRef) || !has(self.roleArn)'
                   source:
                     description: |-
                       The name of a `hyperlane` source in the group's policy. The relayer uses its `treeHook`, `sender` and
@@ -3519,10 +3528,53 @@ spec:
                     maxLength: 64
                     minLength: 1
                     type: string
-                  tokenSecretRef:
+                required:
+                - checkpoints
+                - fromBlock
+                - mailbox
+                - source
+                type: object
+              reserve:
+                description: |-
+                  Refills the group from the `reserve` of its policy, and returns a surplus, from the pod `GROUP--reserve-0`. The
+                  reserve is optional and unaudited. The condition `ReserveReady` shows whether the job works. The Secret
+                  `GROUP--reserve` holds the pod's `api.token`.
+                properties:
+                  egressPorts:
                     description: |-
-                      The Secret whose key `api.token` holds a token for the group's API. The token needs the role `read`, and the
-                      relayer's also needs `submit`. Required unless `spec.api.auth` is `none`.
+                      Additional TCP ports to which the pod's NetworkPolicy allows connections. List the port of any URL that is in a
+                      Secret, because the operator cannot read it.
+                    items:
+                      format: int32
+                      maximum: 65535
+                      minimum: 1
+                      type: integer
+                    maxItems: 16
+                    type: array
+                  kaspaNode:
+                    description: The Kaspa nodes of the job. Defaults to those of the local members.
+                    properties:
+                      endpoints:
+                        description: |-
+                          The gRPC endpoints of the Kaspa nodes, as `grpc://host:port`. If there are several, the signer prefers the
+                          healthiest.
+                        items:
+                          maxLength: 268
+                          type: string
+                        maxItems: 8
+                        minItems: 1
+                        type: array
+                        x-kubernetes-list-type: set
+                        x-kubernetes-validations:
+                        - messageExpression: '''an endpoint must be grpc://host:port; wrong: %s''.format([self.filter(e, !e.matches(''^grpc://(\\[[0-9a-fA-F:.]+\\]|[a-zA-Z0-9]([-a-zA-Z0-9.]*[a-zA-Z0-9])?):[1-9][0-9]{0,4}$''))])'
+                          rule: self.all(e, e.matches('^grpc://(\\[[0-9a-fA-F:.]+\\]|[a-zA-Z0-9]([-a-zA-Z0-9.]*[a-zA-Z0-9])?):[1-9][0-9]{0,4}$'))
+                    required:
+                    - endpoints
+                    type: object
+                  keySecretRef:
+                    description: |-
+                      The Secret whose key `refill.key` holds the private key for `reserve.refillKey` of the group's policy. If that key
+                      is encrypted, `refill.password` holds its passphrase.
                     properties:
                       name:
                         description: The name of the object, which must be in the same namespace.
@@ -3535,12 +3587,56 @@ spec:
                     required:
                     - name
                     type: object
+                  remoteUrls:
+                    description: The API URL of each member that runs in another cluster. The job sends its token to these URLs.
+                    items:
+                      maxLength: 512
+                      pattern: ^https?://[^\s@]+$
+                      type: string
+                    maxItems: 15
+                    type: array
+                  resources:
+                    description: The CPU and memory requests and limits of the pod. The defaults are the same as for `spec.resources`.
+                    properties:
+                      limits:
+                        description: The maximum CPU and memory that the container may use.
+                        properties:
+                          cpu:
+                            description: CPU as a Kubernetes quantity, for example `500m` for half a core.
+                            maxLength: 20
+                            type: string
+                            x-kubernetes-validations:
+                            - message: cpu must be a positive quantity, for example 10Gi or 500m
+                              rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
+                          memory:
+                            description: Memory as a Kubernetes quantity, for example `512Mi`.
+                            maxLength: 20
+                            type: string
+                            x-kubernetes-validations:
+                            - message: memory must be a positive quantity, for example 10Gi or 500m
+                              rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
+                        type: object
+                      requests:
+                        description: The CPU and memory that are reserved for the container.
+                        properties:
+                          cpu:
+                            description: CPU as a Kubernetes quantity, for example `500m` for half a core.
+                            maxLength: 20
+                            type: string
+                            x-kubernetes-validations:
+                            - message: cpu must be a positive quantity, for example 10Gi or 500m
+                              rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
+                          memory:
+                            description: Memory as a Kubernetes quantity, for example `512Mi`.
+                            maxLength: 20
+                            type: string
+                            x-kubernetes-validations:
+                            - message: memory must be a positive quantity, for example 10Gi or 500m
+                              rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
+                        type: object
+                    type: object
                 required:
-                - checkpoints
-                - fromBlock
-                - mailbox
-                - originSecretRef
-                - source
+                - keySecretRef
                 type: object
               resources:
                 description: |-
@@ -3864,6 +3960,27 @@ spec:
               readyMembers:
                 description: How many of the local members are ready, for example `2/3`. Members in other clusters are not counted.
                 type: string
+              reserve:
+                description: The reserve of the policy in force, as a local member reported it within the last minute.
+                properties:
+                  address:
+                    description: The Kaspa address of the reserve.
+                    type: string
+                  available:
+                    description: The amount that refills can release now.
+                    type: string
+                  balance:
+                    description: The balance of the reserve address, for example `1000 KAS`.
+                    type: string
+                  coldBalance:
+                    description: The balance of the cold address, which holds the locked funds.
+                    type: string
+                  nextRefill:
+                    description: The estimated time of the next possible refill, in RFC 3339 format. Omitted if a refill is possible now, or never.
+                    type: string
+                required:
+                - address
+                type: object
               threshold:
                 description: The number of signatures that a transaction needs and the number of members, for example `2-of-3`.
                 type: string
@@ -4237,37 +4354,51 @@ spec:
       size(variables.container.securityContext) == 3 && variables.container.securityContext.readOnlyRootFilesystem &&
       !variables.container.securityContext.allowPrivilegeEscalation &&
       !has(variables.container.securityContext.capabilities.add)
-  - message: a companion may run no other command than igra backup, igra relay or igra deposits forward
+  - message: a companion may run no other command than that of its kind
     expression: >-
-      variables.container.?command.orValue([]) in [['igra', 'backup'], ['igra', 'relay'], ['igra', 'deposits', 'forward']]
+      {'backup': ['igra', 'backup'], 'relayer': ['igra', 'relay'], 'forwarder': ['igra', 'deposits', 'forward'],
+      'reserve': ['igra', 'reserve', 'run']}[?object.metadata.name.find('[a-z0-9]+$')] ==
+      optional.of(variables.container.?command.orValue([]))
   - message: a companion may have no other arguments than its usual flags, with files at their usual paths
     expression: >-
       variables.container.?args.orValue([]).all(a,
       a in ['--access=/etc/igra/access', '--member-cert=/etc/igra/tls/tls.crt', '--config=/etc/igra/config/group.yaml',
-      '--policy=/etc/igra/config/grouppolicy.yaml', '--state=/var/lib/igra/relay.json', '--require-proofs'] ||
+      '--policy=/etc/igra/config/grouppolicy.yaml', '--state=/var/lib/igra/relay.json', '--require-proofs',
+      '--key=/etc/igra/refill/refill.key'] ||
       a.matches('^--(to=s3|checkpoints=(https?|s3|gs))://') ||
       a.find('^--[a-z-]+=') in ['--url=', '--metrics=', '--keep=', '--every=', '--accounts=', '--node=', '--expect-address=',
       '--mailbox=', '--tree-hook=', '--sender=', '--destination=', '--from-block=', '--depth=', '--calls-per-second=',
-      '--max-blocks=', '--poll=', '--dismiss='])
-  - message: a companion may have no other environment variables than those for S3 and the origin chain, each from the Secret key of its own name
+      '--max-blocks=', '--poll=', '--dismiss=', '--allowed-by='])
+  - message: a companion must check its settings against its Secret
+    expression: >-
+      ('--allowed-by=' + object.metadata.name) in variables.container.?args.orValue([])
+  # A region becomes part of a host name.
+  - message: a companion may have no other environment variables than its usual ones, and none from another Secret than its own
     expression: >-
       !has(variables.container.envFrom) && variables.container.?env.orValue([]).all(e,
+      has(e.valueFrom) ?
+      e.name in ['ALLOW', 'ORIGIN_RPC', 'AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY', 'AWS_SESSION_TOKEN', 'AWS_REGION',
+      'AWS_ENDPOINT_URL', 'AWS_CHECKSUM_ALGORITHM'] && e.valueFrom.?secretKeyRef.?key.orValue('') == e.name &&
+      e.valueFrom.secretKeyRef.name == object.metadata.name :
       e.name == 'AWS_CA_BUNDLE' ? e.?value.orValue('') == '/etc/igra/config/s3-ca.crt' :
       e.name == 'AWS_WEB_IDENTITY_TOKEN_FILE' ? e.?value.orValue('') == '/etc/igra/identity/token' :
-      e.name in ['ORIGIN_RPC', 'AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY', 'AWS_SESSION_TOKEN', 'AWS_REGION',
-      'AWS_ENDPOINT_URL', 'AWS_CHECKSUM_ALGORITHM', 'AWS_ROLE_ARN'] &&
-      (!has(e.valueFrom) || e.valueFrom.?secretKeyRef.?key.orValue('') == e.name))
+      e.name == 'IGRA_KEY_PASSPHRASE_FILE' ? e.?value.orValue('') == '/etc/igra/refill/refill.password' :
+      e.name == 'AWS_REGION' ? e.?value.orValue('').matches('^[-_a-zA-Z0-9]+$') :
+      e.name in ['AWS_ENDPOINT_URL_S3', 'AWS_CHECKSUM_ALGORITHM', 'AWS_ROLE_ARN'])
   # The kubelet would replace $(NAME) with a credential, for example inside a URL. $$ stands for a plain $.
   - message: a companion's arguments and values may not refer to a variable
     expression: >-
       (variables.container.?args.orValue([]) + variables.container.?env.orValue([]).map(e, e.?value.orValue('')))
       .all(text, !text.replace('$$', '').contains('$('))
-  - message: a companion may have no other volumes than its configuration, API token, certificates, AWS token, /tmp and own PVC
+  - message: a companion may have no other volumes than its configuration, API token, certificates, AWS token, /tmp and own PVC, and the refill job its key
     expression: >-
       !has(object.spec.volumeClaimTemplates) && variables.pod.?volumes.orValue([]).all(v,
       v.name == 'config' ? v.?configMap.?name.orValue('') == object.metadata.name :
       v.name == 'data' ? v.?persistentVolumeClaim.?claimName.orValue('') == object.metadata.name :
-      v.name == 'access' ? v.?secret.?items.orValue([]).map(i, i.key) == ['api.token'] :
+      v.name == 'access' ? v.?secret.?items.orValue([]).map(i, i.key) == ['api.token'] &&
+      v.secret.secretName == object.metadata.name :
+      v.name == 'refill' ? object.metadata.name.endsWith('--reserve') &&
+      v.?secret.?items.orValue([]).map(i, i.key + ' ' + i.path) == ['refill.key refill.key', 'refill.password refill.password'] :
       v.name == 'tls' ? v.?secret.?items.orValue([]).map(i, i.key) == ['tls.crt', 'ca.crt'] :
       v.name == 'identity' ?
       v.?projected.?sources.orValue([]).map(s, s.?serviceAccountToken.?audience.orValue('')) == ['sts.amazonaws.com'] :

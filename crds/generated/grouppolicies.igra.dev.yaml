@@ -36,7 +36,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: 'The rules for a SignerGroup''s payments: what the group may pay, and who may request payments. This version has 94 fields'
+        description: 'The rules for a SignerGroup''s payments: what the group may pay, and who may request payments. This version has 109 fields'
         properties:
           metadata:
             properties:
@@ -312,6 +312,98 @@ spec:
                   type: string
                 maxItems: 1024
                 type: array
+              reserve:
+                description: |-
+                  Optional and unaudited. A reserve holds most funds at an address from which the chain releases only a share to
+                  the group in each window. `igra reserve new` prints this block. Payments to the reserve skip `amount.max`,
+                  approval tiers and spending limits.
+                properties:
+                  address:
+                    description: |-
+                      The reserve address. It must be the one that follows from the group's address, `owners`, `threshold`,
+                      `refillKey`, `share`, `window`, `maxFee` and `recovery`.
+                    maxLength: 90
+                    type: string
+                  formerAddresses:
+                    description: |-
+                      The addresses of earlier reserves, including a predecessor's. Past payments to them do not count in spending
+                      limits, and new payments to them are denied.
+                    items:
+                      maxLength: 90
+                      type: string
+                    maxItems: 16
+                    type: array
+                  high:
+                    description: The job returns the surplus to the reserve when the group's balance is above this amount, in KAS and in quotes.
+                    pattern: ^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$
+                    type: string
+                  low:
+                    description: The job refills the group when its balance is below this amount, in KAS and in quotes.
+                    pattern: ^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$
+                    type: string
+                  maxFee:
+                    default: '2'
+                    description: The maximum fee of a refill or lock, in KAS and in quotes.
+                    pattern: ^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$
+                    type: string
+                  owners:
+                    description: The Schnorr public keys of the reserve's owners, in hex.
+                    items:
+                      pattern: ^[0-9a-f]{64}$
+                      type: string
+                    maxItems: 7
+                    minItems: 1
+                    type: array
+                  recovery:
+                    description: Lets fewer owners take funds that have been locked for a long time.
+                    properties:
+                      after:
+                        description: How long the funds must have been at the cold address, for example `4320h`.
+                        pattern: ^[1-9][0-9]{0,4}(h([0-9]{1,5}m)?([0-9]{1,5}s)?|m([0-9]{1,5}s)?|s)$
+                        type: string
+                      threshold:
+                        description: How many owners must sign a recovery.
+                        format: int32
+                        maximum: 7
+                        minimum: 1
+                        type: integer
+                    required:
+                    - after
+                    - threshold
+                    type: object
+                  refillKey:
+                    description: The Schnorr public key of the refill job, in hex. It must have no other role in the policy.
+                    pattern: ^[0-9a-f]{64}$
+                    type: string
+                  share:
+                    default: 5%
+                    description: The share of the reserve that refills can release in one window, from "0.01%" to "50%".
+                    pattern: ^[0-9]{1,2}([.][0-9]{1,2})?%$
+                    type: string
+                  target:
+                    description: The balance that a refill or the return of a surplus aims for, in KAS and in quotes.
+                    pattern: ^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$
+                    type: string
+                  threshold:
+                    description: How many owners must sign to take funds out of the reserve.
+                    format: int32
+                    maximum: 7
+                    minimum: 1
+                    type: integer
+                  window:
+                    default: 24h
+                    description: How old a UTXO of the reserve must be before a refill can spend it.
+                    pattern: ^[1-9][0-9]{0,4}(h([0-9]{1,5}m)?([0-9]{1,5}s)?|m([0-9]{1,5}s)?|s)$
+                    type: string
+                required:
+                - address
+                - high
+                - low
+                - owners
+                - refillKey
+                - target
+                - threshold
+                type: object
               signed:
                 description: |-
                   A copy of these rules with the signatures of the group's owners, written by `igra policy sign`. A member whose

@@ -58,7 +58,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: An m-of-n Kaspa multisig wallet and its signers. This version has 512 fields
+        description: An m-of-n Kaspa multisig wallet and its signers. This version has 520 fields
         properties:
           metadata:
             properties:
@@ -196,7 +196,8 @@ spec:
               backup:
                 description: |-
                   Backs the group up to an S3 bucket at a fixed interval, from the pod `GROUP--backup-0`. The condition
-                  `BackupReady` shows whether the last backup succeeded.
+                  `BackupReady` shows whether the last backup succeeded. The Secret `GROUP--backup` holds the pod's credentials, and
+                  its key `ALLOW` must permit `to`, `keep` and `every`.
                 properties:
                   egressPorts:
                     description: |-
@@ -275,22 +276,6 @@ spec:
                       checksum:
                         description: Set to true to send a SHA-256 checksum with each upload, which a bucket with Object Lock requires.
                         type: boolean
-                      credentialsSecretRef:
-                        description: |-
-                          The Secret with the keys `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`. It may also have `AWS_SESSION_TOKEN`,
-                          `AWS_REGION`, `AWS_ENDPOINT_URL` and `AWS_CHECKSUM_ALGORITHM`. Delete the pod after you change the Secret.
-                        properties:
-                          name:
-                            description: The name of the object, which must be in the same namespace.
-                            maxLength: 253
-                            minLength: 1
-                            type: string
-                            x-kubernetes-validations:
-                            - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
-                              rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
-                        required:
-                        - name
-                        type: object
                       endpoint:
                         description: The URL of a server other than Amazon's. Replaces `AWS_ENDPOINT_URL` of the Secret.
                         maxLength: 512
@@ -303,36 +288,17 @@ spec:
                         type: string
                       roleArn:
                         description: |-
-                          For workload identity, instead of `credentialsSecretRef`: the IAM role that the pod assumes with a token of its
-                          ServiceAccount. The token's audience is `sts.amazonaws.com`.
+                          For workload identity, if the companion's Secret has no `AWS_ACCESS_KEY_ID`: the IAM role that the pod assumes
+                          with a token of its ServiceAccount. The token's audience is `sts.amazonaws.com`.
                         maxLength: 2048
                         pattern: ^arn:\S+$
                         type: string
                     type: object
-                    x-kubernetes-validations:
-                    - message: set only one of credentialsSecretRef and roleArn
-                      rule: '!has(self.credentialsSecretRef) || !has(self.roleArn)'
                   to:
                     description: The backup location, as `s3://BUCKET/PREFIX`. Each group gets its own subdirectory.
                     maxLength: 512
                     pattern: ^s3://[^\s/]+(/\S*)?$
                     type: string
-                  tokenSecretRef:
-                    description: |-
-                      The Secret whose key `api.token` holds a token for the group's API. The token needs the role `read`, and the
-                      relayer's also needs `submit`. Required unless `spec.api.auth` is `none`.
-                    properties:
-                      name:
-                        description: The name of the object, which must be in the same namespace.
-                        maxLength: 253
-                        minLength: 1
-                        type: string
-                        x-kubernetes-validations:
-                        - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
-                          rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
-                    required:
-                    - name
-                    type: object
                 required:
                 - to
                 type: object
@@ -389,6 +355,7 @@ spec:
                 description: |-
                   Moves deposits from their deposit addresses to the group, from the pod `GROUP--forwarder-0`. The condition
                   `ForwarderReady` shows whether the forwarder works.
+                  The Secret `GROUP--forwarder` holds the pod's `api.token`.
                 properties:
                   accounts:
                     description: How many accounts you have, from account 0. A tenth more, and at least 1000 more, are forwarded as a margin.
@@ -474,22 +441,6 @@ spec:
                             - message: memory must be a positive quantity, for example 10Gi or 500m
                               rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
                         type: object
-                    type: object
-                  tokenSecretRef:
-                    description: |-
-                      The Secret whose key `api.token` holds a token for the group's API. The token needs the role `read`, and the
-                      relayer's also needs `submit`. Required unless `spec.api.auth` is `none`.
-                    properties:
-                      name:
-                        description: The name of the object, which must be in the same namespace.
-                        maxLength: 253
-                        minLength: 1
-                        type: string
-                        x-kubernetes-validations:
-                        - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
-                          rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
-                    required:
-                    - name
                     type: object
                 required:
                 - accounts
@@ -2220,7 +2171,8 @@ spec:
               relayer:
                 description: |-
                   Delivers the messages of a Hyperlane bridge to the group, from the pod `GROUP--relayer-0`. The condition
-                  `RelayerReady` shows whether the relayer works. Its PVC is kept when you remove this field.
+                  `RelayerReady` shows whether the relayer works. Its PVC is kept when you remove this field. The Secret
+                  `GROUP--relayer` holds the pod's `api.token` and `ORIGIN_RPC`, and its key `ALLOW` must permit `mailbox` and `depth`.
                 properties:
                   callsPerSecond:
                     description: The maximum number of calls per second to the origin chain's node. Defaults to 5.
@@ -2279,22 +2231,6 @@ spec:
                     maximum: 1000000000
                     minimum: 1
                     type: integer
-                  originSecretRef:
-                    description: |-
-                      The Secret whose key `ORIGIN_RPC` holds the URL of a node of the origin chain. If the URL's port is not 443, add
-                      it to `egressPorts`.
-                    properties:
-                      name:
-                        description: The name of the object, which must be in the same namespace.
-                        maxLength: 253
-                        minLength: 1
-                        type: string
-                        x-kubernetes-validations:
-                        - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
-                          rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
-                    required:
-                    - name
-                    type: object
                   poll:
                     description: How long the relayer waits when there is nothing to do. Defaults to `2s`.
                     maxLength: 20
@@ -2366,22 +2302,6 @@ spec:
                       checksum:
                         description: Set to true to send a SHA-256 checksum with each upload, which a bucket with Object Lock requires.
                         type: boolean
-                      credentialsSecretRef:
-                        description: |-
-                          The Secret with the keys `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`. It may also have `AWS_SESSION_TOKEN`,
-                          `AWS_REGION`, `AWS_ENDPOINT_URL` and `AWS_CHECKSUM_ALGORITHM`. Delete the pod after you change the Secret.
-                        properties:
-                          name:
-                            description: The name of the object, which must be in the same namespace.
-                            maxLength: 253
-                            minLength: 1
-                            type: string
-                            x-kubernetes-validations:
-                            - message: a name may contain only lower-case letters, digits, dashes and dots, and must start and end with a letter or digit
-                              rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
-                        required:
-                        - name
-                        type: object
                       endpoint:
                         description: The URL of a server other than Amazon's. Replaces `AWS_ENDPOINT_URL` of the Secret.
                         maxLength: 512
@@ -2394,15 +2314,12 @@ spec:
                         type: string
                       roleArn:
                         description: |-
-                          For workload identity, instead of `credentialsSecretRef`: the IAM role that the pod assumes with a token of its
-                          ServiceAccount. The token's audience is `sts.amazonaws.com`.
+                          For workload identity, if the companion's Secret has no `AWS_ACCESS_KEY_ID`: the IAM role that the pod assumes
+                          with a token of its ServiceAccount. The token's audience is `sts.amazonaws.com`.
                         maxLength: 2048
                         pattern: ^arn:\S+$
                         type: string
                     type: object
-                    x-kubernetes-validations:
-                    - message: set only one of credentialsSecretRef and roleArn
-                      rule: '!has(self.credentialsSecretRef) || !has(self.roleArn)'
                   source:
                     description: |-
                       The name of a `hyperlane` source in the group's policy. The relayer uses its `treeHook`, `sender` and
@@ -2410,10 +2327,53 @@ spec:
                     maxLength: 64
                     minLength: 1
                     type: string
-                  tokenSecretRef:
+                required:
+                - checkpoints
+                - fromBlock
+                - mailbox
+                - source
+                type: object
+              reserve:
+                description: |-
+                  Refills the group from the `reserve` of its policy, and returns a surplus, from the pod `GROUP--reserve-0`. The
+                  reserve is optional and unaudited. The condition `ReserveReady` shows whether the job works. The Secret
+                  `GROUP--reserve` holds the pod's `api.token`.
+                properties:
+                  egressPorts:
                     description: |-
-                      The Secret whose key `api.token` holds a token for the group's API. The token needs the role `read`, and the
-                      relayer's also needs `submit`. Required unless `spec.api.auth` is `none`.
+                      Additional TCP ports to which the pod's NetworkPolicy allows connections. List the port of any URL that is in a
+                      Secret, because the operator cannot read it.
+                    items:
+                      format: int32
+                      maximum: 65535
+                      minimum: 1
+                      type: integer
+                    maxItems: 16
+                    type: array
+                  kaspaNode:
+                    description: The Kaspa nodes of the job. Defaults to those of the local members.
+                    properties:
+                      endpoints:
+                        description: |-
+                          The gRPC endpoints of the Kaspa nodes, as `grpc://host:port`. If there are several, the signer prefers the
+                          healthiest.
+                        items:
+                          maxLength: 268
+                          type: string
+                        maxItems: 8
+                        minItems: 1
+                        type: array
+                        x-kubernetes-list-type: set
+                        x-kubernetes-validations:
+                        - messageExpression: '''an endpoint must be grpc://host:port; wrong: %s''.format([self.filter(e, !e.matches(''^grpc://(\\[[0-9a-fA-F:.]+\\]|[a-zA-Z0-9]([-a-zA-Z0-9.]*[a-zA-Z0-9])?):[1-9][0-9]{0,4}$''))])'
+                          rule: self.all(e, e.matches('^grpc://(\\[[0-9a-fA-F:.]+\\]|[a-zA-Z0-9]([-a-zA-Z0-9.]*[a-zA-Z0-9])?):[1-9][0-9]{0,4}$'))
+                    required:
+                    - endpoints
+                    type: object
+                  keySecretRef:
+                    description: |-
+                      The Secret whose key `refill.key` holds the private key for `reserve.refillKey` of the group's policy. If that key
+                      is encrypted, `refill.password` holds its passphrase.
                     properties:
                       name:
                         description: The name of the object, which must be in the same namespace.
@@ -2426,12 +2386,56 @@ spec:
                     required:
                     - name
                     type: object
+                  remoteUrls:
+                    description: The API URL of each member that runs in another cluster. The job sends its token to these URLs.
+                    items:
+                      maxLength: 512
+                      pattern: ^https?://[^\s@]+$
+                      type: string
+                    maxItems: 15
+                    type: array
+                  resources:
+                    description: The CPU and memory requests and limits of the pod. The defaults are the same as for `spec.resources`.
+                    properties:
+                      limits:
+                        description: The maximum CPU and memory that the container may use.
+                        properties:
+                          cpu:
+                            description: CPU as a Kubernetes quantity, for example `500m` for half a core.
+                            maxLength: 20
+                            type: string
+                            x-kubernetes-validations:
+                            - message: cpu must be a positive quantity, for example 10Gi or 500m
+                              rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
+                          memory:
+                            description: Memory as a Kubernetes quantity, for example `512Mi`.
+                            maxLength: 20
+                            type: string
+                            x-kubernetes-validations:
+                            - message: memory must be a positive quantity, for example 10Gi or 500m
+                              rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
+                        type: object
+                      requests:
+                        description: The CPU and memory that are reserved for the container.
+                        properties:
+                          cpu:
+                            description: CPU as a Kubernetes quantity, for example `500m` for half a core.
+                            maxLength: 20
+                            type: string
+                            x-kubernetes-validations:
+                            - message: cpu must be a positive quantity, for example 10Gi or 500m
+                              rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
+                          memory:
+                            description: Memory as a Kubernetes quantity, for example `512Mi`.
+                            maxLength: 20
+                            type: string
+                            x-kubernetes-validations:
+                            - message: memory must be a positive quantity, for example 10Gi or 500m
+                              rule: self.matches('^[0-9]{1,15}([.][0-9]{1,3})?(m|k|M|G|T|P|Ki|Mi|Gi|Ti|Pi)?$') && quantity(self).isGreaterThan(quantity('0'))
+                        type: object
+                    type: object
                 required:
-                - checkpoints
-                - fromBlock
-                - mailbox
-                - originSecretRef
-                - source
+                - keySecretRef
                 type: object
               resources:
                 description: |-
@@ -2755,6 +2759,27 @@ spec:
               readyMembers:
                 description: How many of the local members are ready, for example `2/3`. Members in other clusters are not counted.
                 type: string
+              reserve:
+                description: The reserve of the policy in force, as a local member reported it within the last minute.
+                properties:
+                  address:
+                    description: The Kaspa address of the reserve.
+                    type: string
+                  available:
+                    description: The amount that refills can release now.
+                    type: string
+                  balance:
+                    description: The balance of the reserve address, for example `1000 KAS`.
+                    type: string
+                  coldBalance:
+                    description: The balance of the cold address, which holds the locked funds.
+                    type: string
+                  nextRefill:
+                    description: The estimated time of the next possible refill, in RFC 3339 format. Omitted if a refill is possible now, or never.
+                    type: string
+                required:
+                - address
+                type: object
               threshold:
                 description: The number of signatures that a transaction needs and the number of members, for example `2-of-3`.
                 type: string
