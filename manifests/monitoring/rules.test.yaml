@@ -1014,9 +1014,12 @@ tests:
           not make: outside_spend. If no key holder made it, a key is stolen.
         runbook: docs/runbook.md#the-reserve-was-spent-unexpectedly
 
-# A refill during a freeze.
+# A refill during a freeze. In another group, only one of three members is halted.
 - interval: 1m
   input_series:
+  - {series: 'igra_reserve_last_spend_timestamp_seconds{namespace="shop", group="safe", member="a", kind="frozen_refill"}', values: 60+0x20}
+  - {series: 'igra_reserve_last_spend_timestamp_seconds{namespace="shop", group="safe", member="b", kind="frozen_refill"}', values: 0+0x20}
+  - {series: 'igra_reserve_last_spend_timestamp_seconds{namespace="shop", group="safe", member="c", kind="frozen_refill"}', values: 0+0x20}
   - {series: 'igra_reserve_last_spend_timestamp_seconds{namespace="shop", group="till", kind="frozen_refill"}', values: 0+0x9 600+0x70}
   alert_rule_test:
   - {alertname: IgraReserveRefillWhileFrozen, eval_time: 5m, exp_alerts: []}
@@ -1032,10 +1035,11 @@ tests:
           in which the refill job pauses. If no owner did that, lock the reserve now.
         runbook: docs/runbook.md#the-reserve-was-spent-unexpectedly
 
-# Dust reaches the cold address. Then the owners lock the reserve, and take it.
+# A stranger pays to the cold address. Then the owners lock the reserve, and take it.
 - interval: 1m
   input_series:
-  - {series: 'igra_reserve_cold_balance_sompi{namespace="shop", group="till"}', values: 20000000+0x9 5e11+0x9 0+0x9}
+  - {series: 'igra_reserve_cold_balance_sompi{namespace="shop", group="till"}', values: 2e8+0x9 5e11+0x9 0+0x9}
+  - {series: 'igra_reserve_balance_sompi{namespace="shop", group="till"}', values: 5e11+0x9 0+0x19}
   alert_rule_test:
   - {alertname: IgraReserveLocked, eval_time: 5m, exp_alerts: []}
   - {alertname: IgraReserveLocked, eval_time: 25m, exp_alerts: []}
@@ -1148,5 +1152,5 @@ tests:
       exp_annotations:
         summary: No signer of group till can read its reserve
         description: >-
-          The signers of shop/till would not notice a theft from the reserve.
+          The signers of shop/till cannot show the reserve's balance.
         runbook: docs/runbook.md#a-kaspa-node-is-down-or-not-synced

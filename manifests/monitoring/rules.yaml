@@ -590,11 +590,15 @@ groups:
 # The signers watch the reserve themselves, so only the alerts about the refill job depend on that job.
 - name: igra-reserve
   rules:
+  # A single signer that is halted or cut off misjudges refills, so half of the signers must agree on those.
   - alert: IgraReserveUnexpectedSpend
     expr: |
       time() - max by (namespace, group, kind) (
-        igra_reserve_last_spend_timestamp_seconds{kind=~"unneeded_refill|lock|take|outside_spend"} > 0
+        igra_reserve_last_spend_timestamp_seconds{kind=~"lock|take|outside_spend"} > 0
       ) < 3600
+      or avg by (namespace, group, kind) (
+        igra_reserve_last_spend_timestamp_seconds{kind="unneeded_refill"} > bool scalar(clamp_min(vector(time() - 3600), 0))
+      ) >= 0.5
     labels: {severity: critical}
     annotations:
       summary: Funds of group {{ $labels.group }} or its reserve were spent unexpectedly
@@ -604,7 +608,10 @@ groups:
       runbook: docs/runbook.md#the-reserve-was-spent-unexpectedly
 
   - alert: IgraReserveRefillWhileFrozen
-    expr: time() - max by (namespace, group) (igra_reserve_last_spend_timestamp_seconds{kind="frozen_refill"} > 0) < 3600
+    expr: |
+      avg by (namespace, group) (
+        igra_reserve_last_spend_timestamp_seconds{kind="frozen_refill"} > bool scalar(clamp_min(vector(time() - 3600), 0))
+      ) >= 0.5
     labels: {severity: critical}
     annotations:
       summary: The stopped group {{ $labels.group }} was refilled
@@ -613,9 +620,9 @@ groups:
         in which the refill job pauses. If no owner did that, lock the reserve now.
       runbook: docs/runbook.md#the-reserve-was-spent-unexpectedly
 
-  # Anyone can send dust to the cold address, so less than 1 KAS is ignored.
+  # Anyone can pay to the cold address, so less than 1 KAS or a thousandth of the reserve is ignored.
   - alert: IgraReserveLocked
-    expr: max by (namespace, group) (igra_reserve_cold_balance_sompi) >= 1e8
+    expr: max by (namespace, group) (igra_reserve_cold_balance_sompi >= igra_reserve_balance_sompi / 1000) >= 1e8
     labels: {severity: warning}
     annotations:
       summary: Funds of the reserve of group {{ $labels.group }} are locked
@@ -625,7 +632,10 @@ groups:
       runbook: docs/runbook.md#the-reserve-is-locked
 
   - alert: IgraReserveRecoveryNear
-    expr: min by (namespace, group) (igra_reserve_recovery_timestamp_seconds) - time() < 7 * 86400
+    expr: |
+      min by (namespace, group) (
+        igra_reserve_recovery_timestamp_seconds unless igra_reserve_cold_balance_sompi < igra_reserve_balance_sompi / 1000
+      ) - time() < 7 * 86400
     labels: {severity: critical}
     annotations:
       summary: Fewer owners can soon take the reserve of group {{ $labels.group }}
@@ -688,5 +698,5 @@ groups:
     annotations:
       summary: No signer of group {{ $labels.group }} can read its reserve
       description: >-
-        The signers of {{ $labels.namespace }}/{{ $labels.group }} would not notice a theft from the reserve.
+        The signers of {{ $labels.namespace }}/{{ $labels.group }} cannot show the reserve's balance.
       runbook: docs/runbook.md#a-kaspa-node-is-down-or-not-synced
