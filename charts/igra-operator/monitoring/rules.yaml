@@ -586,3 +586,117 @@ groups:
         A deposit for {{ $labels.namespace }}/{{ $labels.group }} has arrived at an account whose number is
         {{ humanizePercentage $value }} of the forwarder's --accounts. Deposits far beyond that number are not noticed.
       runbook: docs/runbook.md#the-forwarder-is-running-out-of-accounts
+
+# The signers watch the reserve themselves, so only the alerts about the refill job depend on that job.
+- name: igra-reserve
+  rules:
+  # A single signer that is halted or cut off misjudges refills, so half of the signers must agree on those.
+  - alert: IgraReserveUnexpectedSpend
+    expr: |
+      time() - max by (namespace, group, kind) (
+        igra_reserve_last_spend_timestamp_seconds{kind=~"lock|take|outside_spend"} > 0
+      ) < 3600
+      or avg by (namespace, group, kind) (
+        igra_reserve_last_spend_timestamp_seconds{kind="unneeded_refill"} > bool scalar(clamp_min(vector(time() - 3600), 0))
+      ) >= 0.5
+    labels: {severity: critical}
+    annotations:
+      summary: Funds of group {{ $labels.group }} or its reserve were spent unexpectedly
+      description: >-
+        The chain shows a spend by {{ $labels.namespace }}/{{ $labels.group }} or its reserve that Igra would
+        not make: {{ $labels.kind }}. If no key holder made it, a key is stolen.
+      runbook: docs/runbook.md#the-reserve-was-spent-unexpectedly
+
+  - alert: IgraReserveRefillWhileFrozen
+    expr: |
+      avg by (namespace, group) (
+        igra_reserve_last_spend_timestamp_seconds{kind="frozen_refill"} > bool scalar(clamp_min(vector(time() - 3600), 0))
+      ) >= 0.5
+    labels: {severity: critical}
+    annotations:
+      summary: The stopped group {{ $labels.group }} was refilled
+      description: >-
+        Funds left the reserve of {{ $labels.namespace }}/{{ $labels.group }} during a freeze, halt or move,
+        in which the refill job pauses. If no owner did that, lock the reserve now.
+      runbook: docs/runbook.md#the-reserve-was-spent-unexpectedly
+
+  # Anyone can pay to the cold address, so less than 1 KAS or a thousandth of the reserve is ignored.
+  - alert: IgraReserveLocked
+    expr: max by (namespace, group) (igra_reserve_cold_balance_sompi >= igra_reserve_balance_sompi / 1000) >= 1e8
+    labels: {severity: warning}
+    annotations:
+      summary: Funds of the reserve of group {{ $labels.group }} are locked
+      description: >-
+        The cold address of {{ $labels.namespace }}/{{ $labels.group }} holds funds. They cannot refill the group until
+        the owners take them.
+      runbook: docs/runbook.md#the-reserve-is-locked
+
+  - alert: IgraReserveRecoveryNear
+    expr: |
+      min by (namespace, group) (
+        igra_reserve_recovery_timestamp_seconds unless igra_reserve_cold_balance_sompi < igra_reserve_balance_sompi / 1000
+      ) - time() < 7 * 86400
+    labels: {severity: critical}
+    annotations:
+      summary: Fewer owners can soon take the reserve of group {{ $labels.group }}
+      description: >-
+        Locked funds of {{ $labels.namespace }}/{{ $labels.group }} open to recovery within a week, or are open already.
+      runbook: docs/runbook.md#the-reserve-is-locked
+
+  - alert: IgraReserveShareInsufficient
+    expr: |
+      max by (namespace, group) (
+        igra_reserve_shortfall_sompi > igra_reserve_available_sompi or igra_reserve_uncovered_payments > 0
+      )
+    for: 10m
+    labels: {severity: warning}
+    annotations:
+      summary: The reserve of group {{ $labels.group }} cannot cover its payments
+      description: >-
+        Waiting payments of {{ $labels.namespace }}/{{ $labels.group }} need more than the reserve can release now.
+      runbook: docs/runbook.md#the-reserve-does-not-refill-the-group
+
+  # This also fires if no job was ever started. Mining rewards can be returned only after an hour.
+  - alert: IgraSurplusNotReturned
+    expr: max by (namespace, group) (igra_wallet_sompi > ignoring (mark) igra_reserve_mark_sompi{mark="high"})
+    for: 2h
+    labels: {severity: warning}
+    annotations:
+      summary: Group {{ $labels.group }} keeps funds that belong in its reserve
+      description: The balance of {{ $labels.namespace }}/{{ $labels.group }} has been above reserve.high for two hours.
+      runbook: docs/runbook.md#the-reserve-does-not-refill-the-group
+
+  - alert: IgraRefillJobDown
+    expr: |
+      max by (namespace, group) (max_over_time(up{job="igra-reserve"}[1d]))
+        unless max by (namespace, group) (up{job="igra-reserve"}) == 1
+    for: 10m
+    labels: {severity: warning}
+    annotations:
+      summary: The refill job of group {{ $labels.group }} is down
+      description: >-
+        No refill job of {{ $labels.namespace }}/{{ $labels.group }} responds. The group gets no refills, and keeps any
+        surplus.
+      runbook: docs/runbook.md#the-reserve-does-not-refill-the-group
+
+  # The kind `stopped` is the intended pause during a halt, freeze or move.
+  - alert: IgraRefillJobFailing
+    expr: min by (namespace, group) (max without (kind) (igra_refill_trouble{kind!="stopped"})) == 1
+    for: 10m
+    labels: {severity: warning}
+    annotations:
+      summary: The refill job of group {{ $labels.group }} is failing
+      description: >-
+        The refill job of {{ $labels.namespace }}/{{ $labels.group }} cannot refill the group or return its surplus. Its
+        log names the cause.
+      runbook: docs/runbook.md#the-reserve-does-not-refill-the-group
+
+  - alert: IgraReserveUnwatched
+    expr: min by (namespace, group) (igra_reserve_stale) == 1
+    for: 10m
+    labels: {severity: warning}
+    annotations:
+      summary: No signer of group {{ $labels.group }} can read its reserve
+      description: >-
+        The signers of {{ $labels.namespace }}/{{ $labels.group }} cannot show the reserve's balance.
+      runbook: docs/runbook.md#a-kaspa-node-is-down-or-not-synced
