@@ -139,6 +139,12 @@ impl<'a> Draft<'a> {
     }
 
     fn reserve(&mut self, spec: &RefillSpec) {
+        let quorum = usize::from(self.group.group.quorum().get());
+        if self.group.local_members().count() < quorum && spec.remote_urls.is_empty() {
+            let what =
+                format!("the job needs {quorum} members: list the API URLs of those in other clusters");
+            self.problems.spec("spec.reserve.remoteUrls", what);
+        }
         if self.group.policy.restrictions.reserve.is_none() {
             let what = "the group's policy has no reserve: add the block that `igra reserve new` prints to the GroupPolicy";
             self.problems.spec("spec.reserve", what);

@@ -128,6 +128,18 @@ fn the_refill_job_is_bound_to_its_groups_address_and_may_reach_its_node() {
 }
 
 #[test]
+fn a_refill_job_that_cannot_reach_a_quorum_is_invalid() {
+    let problems = objects(Role::Reserve, |spec| {
+        for member in 1..3 {
+            spec["members"][member]["local"] = Value::Null;
+            spec["members"][member]["remote"] = json!({"addresses": [format!("other.example:700{member}")]});
+        }
+    });
+
+    assert_eq!(problems.unwrap_err()[0].field, "spec.reserve.remoteUrls");
+}
+
+#[test]
 fn a_backup_gets_changed_resources_without_a_restart() {
     let louder = |spec: &mut Value| spec["log"] = json!({"level": "debug"});
 
