@@ -59,6 +59,13 @@ fn dust_at_the_cold_address_is_no_lock_and_opens_no_recovery() {
 }
 
 #[test]
+fn a_warning_about_the_cold_address_costs_a_stranger_a_thousandth_of_the_reserve() {
+    let warns = |cold_kas| warning(&status(&funded(10_000, cold_kas, NOW))).is_some();
+
+    assert_eq!([9, 10].map(warns), [false, true]);
+}
+
+#[test]
 fn new_marks_keep_the_balances_and_a_new_reserve_never_gets_them() {
     let shared = funded(10_000, 0, NOW);
     shared.follow(Some((descriptor(), Marks { low: kas(5), ..MARKS })));

@@ -13,6 +13,8 @@ use crate::date::time;
 
 /// Anybody can pay the cold address, so less than this is not taken for a lock.
 const LEAST_LOCKED: Sompi = Sompi(SOMPI_PER_KAS);
+/// Neither is less than this fraction of the reserve's balance, because a lock empties the reserve.
+const LEAST_LOCKED_FRACTION: u64 = 1_000;
 /// A reading of this age is out of date even if no read has failed. It exceeds the longest pause between reads.
 const STALE_AFTER_SECONDS: u64 = 90;
 
@@ -154,7 +156,10 @@ impl Reading {
 
 /// What needs attention, for `/health` and the page.
 pub(crate) fn warning(status: &ReserveStatus) -> Option<String> {
-    let locked = status.funds.map(|funds| funds.cold_balance_sompi).filter(|cold| cold.0 >= LEAST_LOCKED);
+    let locked = status.funds.and_then(|funds| {
+        let least = LEAST_LOCKED.max(Sompi(funds.balance_sompi.0.0 / LEAST_LOCKED_FRACTION));
+        (funds.cold_balance_sompi.0 >= least).then_some(funds.cold_balance_sompi)
+    });
     let locked = locked.map(|cold| format!("the cold address holds {cold}, which only the owners can take"));
     let stale = status.stale.as_ref().map(|why| format!("the balances are not current, because {why}"));
     locked.into_iter().chain(stale).reduce(|first, second| format!("{first}; {second}"))
