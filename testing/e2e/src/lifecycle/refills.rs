@@ -50,8 +50,8 @@ async fn open(bank: &Bank<'_>) -> Result<(Reserve, String)> {
     shell.edit("git/group.yaml", |spec| spec["reserve"] = reserve.job())?;
     bank.open().await?;
     start_job(bank, &reserve).await?;
-    let status = prints(bank, "igra status firm", "holds 1").await?;
-    Ok((reserve, status))
+    prints(bank, "igra status firm", "holds 1").await?;
+    Ok((reserve, String::new()))
 }
 
 async fn recover(bank: &Bank<'_>, reserve: &Reserve) -> Result<((), String)> {
@@ -78,10 +78,9 @@ async fn recover(bank: &Bank<'_>, reserve: &Reserve) -> Result<((), String)> {
     request(bank, GROUP, 0).await?;
     request(bank, GROUP, 1).await?;
     prints(bank, "igra status firm --output json", r#""state":"expected""#).await?;
-    let status = shell.run("igra status firm").await?;
     start_job(bank, reserve).await?;
     bank.sync().await?;
-    Ok(((), status))
+    Ok(((), String::new()))
 }
 
 async fn found_successor(bank: &Bank<'_>, old: &Reserve) -> Result<(Reserve, String)> {
@@ -107,10 +106,10 @@ async fn move_group(bank: &Bank<'_>, old: &Reserve) -> Result<((), String)> {
     shell.run("cp firm-move.yaml git/policy.yaml").await?;
     bank.deliver_policy().await?;
     let before = bank.node.balance(&old.address).await?;
-    let told = prints(bank, move_, "igra reserve lock").await?;
+    prints(bank, move_, "igra reserve lock").await?;
     let after = bank.node.balance(&old.address).await?;
     ensure!(before == after, "the move has changed the reserve from {before} to {after}");
-    Ok(((), told))
+    Ok(((), String::new()))
 }
 
 async fn move_reserve(bank: &Bank<'_>, old: &Reserve, new: &Reserve) -> Result<((), String)> {
