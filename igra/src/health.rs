@@ -21,6 +21,16 @@ pub async fn serve(
     registry: Registry,
     starting: &'static str,
 ) -> Result<Failure> {
+    serve_with_warning(listen, registry, starting, Failure::default()).await
+}
+
+/// The same for a service that stays ready while a part of its work fails. `/health` shows that failure as a warning.
+pub async fn serve_with_warning(
+    listen: Option<SocketAddr>,
+    registry: Registry,
+    starting: &'static str,
+    warning: Failure,
+) -> Result<Failure> {
     let failure = Failure::new(Some(starting.to_owned()));
     let Some(address) = listen else { return Ok(failure) };
     let listener =
@@ -28,7 +38,7 @@ pub async fn serve(
     let metrics = async move || TextEncoder::new().encode_to_string(&registry.gather()).unwrap_or_default();
     let routes: Router = Router::new()
         .route("/metrics", get(metrics))
-        .route("/health", get(move |state: State<Failure>| health(state, starting)))
+        .route("/health", get(move |state: State<Failure>| health(state, starting, warning.borrow().clone())))
         .route("/health/live", get(async || "ok\n"))
         .route("/health/ready", get(ready))
         .with_state(failure.clone());
@@ -36,11 +46,16 @@ pub async fn serve(
     Ok(failure)
 }
 
-async fn health(State(failure): State<Failure>, starting: &'static str) -> (StatusCode, Json<Health>) {
-    let (code, status, result, message) = match failure.borrow().clone() {
-        Some(cause) if cause == starting => (StatusCode::OK, "degraded", CheckStatus::Warn, cause),
-        Some(cause) => (StatusCode::SERVICE_UNAVAILABLE, "unhealthy", CheckStatus::Fail, cause),
-        None => (StatusCode::OK, "healthy", CheckStatus::Pass, "ok".to_owned()),
+async fn health(
+    State(failure): State<Failure>,
+    starting: &'static str,
+    warning: Option<String>,
+) -> (StatusCode, Json<Health>) {
+    let (code, status, result, message) = match (failure.borrow().clone(), warning) {
+        (Some(cause), _) if cause == starting => (StatusCode::OK, "degraded", CheckStatus::Warn, cause),
+        (Some(cause), _) => (StatusCode::SERVICE_UNAVAILABLE, "unhealthy", CheckStatus::Fail, cause),
+        (None, Some(cause)) => (StatusCode::OK, "degraded", CheckStatus::Warn, cause),
+        (None, None) => (StatusCode::OK, "healthy", CheckStatus::Pass, "ok".to_owned()),
     };
     let check = HealthCheck::new("work".to_owned(), result, message, Map::new(), 0);
     (code, Json(Health::new(status.to_owned(), Some(igra_version::VERSION.to_owned()), vec![check], None)))

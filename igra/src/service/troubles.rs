@@ -39,16 +39,19 @@ pub struct Troubles<K> {
     /// The last cause that the log shows, and since when.
     logged: BTreeMap<K, (Option<String>, Instant)>,
     failure: Failure,
+    warning: Failure,
     gauge: IntGaugeVec,
 }
 
 impl<K: Kind> Troubles<K> {
     /// Serves the probes and the registry, to which it adds a gauge for each kind.
     pub async fn serve(listen: Option<SocketAddr>, registry: &Registry, gauge: Opts) -> Result<Self> {
+        let warning = Failure::default();
         let troubles = Self {
             causes: K::ALL.iter().take(1).map(|kind| (*kind, STARTING.to_owned())).collect(),
             logged: BTreeMap::new(),
-            failure: health::serve(listen, registry.clone(), STARTING).await?,
+            failure: health::serve_with_warning(listen, registry.clone(), STARTING, warning.clone()).await?,
+            warning,
             gauge: register_int_gauge_vec_with_registry!(gauge, &["kind"], registry)?,
         };
         troubles.show();
@@ -59,8 +62,10 @@ impl<K: Kind> Troubles<K> {
     pub fn note(&mut self, kind: K, cause: Option<String>) {
         self.causes.remove(&kind);
         self.causes.extend(cause.clone().map(|cause| (kind, cause)));
-        let pause = self.causes.iter().find(|(kind, _)| kind.pauses());
-        self.failure.send_replace(pause.map(|(kind, cause)| format!("{}: {cause}", kind.effect())));
+        for (pauses, shown) in [(true, &self.failure), (false, &self.warning)] {
+            let first = self.causes.iter().find(|(kind, _)| kind.pauses() == pauses);
+            shown.send_replace(first.map(|(kind, cause)| format!("{}: {cause}", kind.effect())));
+        }
         self.show();
         self.log(kind, cause);
     }
