@@ -39,6 +39,8 @@ pub type Reports = BTreeMap<String, Result<Report, String>>;
 pub struct Agreement {
     /// The members that agree, as in [`Reports`].
     pub members: Vec<String>,
+    /// A quorum of them has read the chain up to this DAA score.
+    pub read_through: u64,
     pub reserve: Reserve,
     pub marks: Marks,
     pub needed: Sompi,
@@ -81,15 +83,10 @@ impl Trust {
             members: agreeing.keys().map(|it| (*it).clone()).collect(),
             reserve,
             marks,
-            needed: self.witnessed(agreeing.values().map(|it| it.needed).collect()),
-            spare: self.witnessed(agreeing.values().map(|it| it.spare).collect()),
+            read_through: reached_by(quorum, agreeing.values().map(|it| it.daa_score)),
+            needed: reached_by(self.witnesses, agreeing.values().map(|it| it.needed)),
+            spare: reached_by(self.witnesses, agreeing.values().map(|it| it.spare)),
         })
-    }
-
-    /// The largest amount that is certain not to exceed every honest member's.
-    fn witnessed(self, mut amounts: Vec<Sompi>) -> Sompi {
-        amounts.sort();
-        amounts.into_iter().nth_back(self.witnesses - 1).unwrap_or_default()
     }
 }
 
@@ -110,6 +107,13 @@ fn distinct(reports: &Reports, fits: impl Fn(&Report) -> bool) -> BTreeMap<&Stri
     let given = reports.iter().filter_map(|(member, report)| Some((member, report.as_ref().ok()?)));
     let by_name = given.filter(|(_, report)| fits(report)).map(|(member, it)| (&it.name, (member, it)));
     BTreeMap::from_iter(by_name).into_values().collect()
+}
+
+/// The largest value that so many members report or exceed.
+fn reached_by<T: Ord + Default>(members: usize, values: impl Iterator<Item = T>) -> T {
+    let mut values = Vec::from_iter(values);
+    values.sort();
+    values.into_iter().nth_back(members - 1).unwrap_or_default()
 }
 
 /// Says why each of the other members does not count.
@@ -165,6 +169,14 @@ mod tests {
         let impostor: Change = |it| (it.name, it.terms) = ("0".to_owned(), None);
 
         assert_eq!(agree(&[HONEST, HONEST, HONEST, impostor]).unwrap().members, ["0", "1", "2"]);
+    }
+
+    #[test]
+    fn the_chain_counts_as_read_as_far_as_a_quorum_has_read_it() {
+        let slow: Change = |it| it.daa_score = NOW - 50;
+
+        assert_eq!(agree(&[HONEST, HONEST, HONEST, slow]).unwrap().read_through, NOW);
+        assert_eq!(agree(&[HONEST, HONEST, slow, slow]).unwrap().read_through, NOW - 50);
     }
 
     #[test]

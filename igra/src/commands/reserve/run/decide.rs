@@ -12,7 +12,7 @@ pub struct Marks {
     pub least_surplus: Option<Sompi>,
 }
 
-/// What one round has found.
+/// What one round has found. `members` derives `needed` and `spare` from each report, and `agreement` combines them.
 #[derive(Clone, Copy, Debug)]
 pub struct Facts {
     pub marks: Marks,
@@ -20,7 +20,7 @@ pub struct Facts {
     pub balance: Sompi,
     /// The part of the balance that waiting payments need.
     pub needed: Sompi,
-    /// What the members could spend now besides those payments.
+    /// What the members could spend now besides those payments and the held ones.
     pub spare: Sompi,
     /// Whether the mempool has a transaction from the reserve: a refill, or the owners' lock or take.
     pub is_reserve_busy: bool,
@@ -45,7 +45,15 @@ pub enum Decision {
     Return(Sompi),
 }
 
-pub fn decide(facts: &Facts) -> Decision {
+/// Decides on what two rounds both call for, because even a needless refill uses up a window.
+///
+/// Members that are behind the job's node report a payment as waiting which the balance lacks already. So the earlier
+/// balance must call for the transfer too, and the members of `now` must have read the chain up to that balance.
+pub fn decide(before: &Facts, now: &Facts) -> Decision {
+    wanted(before).and(wanted(now)).and(wanted(&Facts { balance: before.balance, ..*now }))
+}
+
+fn wanted(facts: &Facts) -> Decision {
     let Facts { marks, balance, needed, spare, is_reserve_busy, last_surplus } = *facts;
     if is_reserve_busy || last_surplus == Stage::Waiting {
         return Decision::Rest;
@@ -72,12 +80,10 @@ impl Facts {
 }
 
 impl Decision {
-    /// What this round and the one before both call for. Members and node are not read at the same moment, so one round
-    /// may count a payment both as waiting and as paid, and even a needless refill uses up a window.
-    pub fn confirmed_by(self, before: Self) -> Self {
-        match (self, before) {
-            (Self::Refill(now), Self::Refill(before)) => Self::Refill(now.min(before)),
-            (Self::Return(now), Self::Return(before)) => Self::Return(now.min(before)),
+    fn and(self, other: Self) -> Self {
+        match (self, other) {
+            (Self::Refill(one), Self::Refill(other)) => Self::Refill(one.min(other)),
+            (Self::Return(one), Self::Return(other)) => Self::Return(one.min(other)),
             _ => Self::Rest,
         }
     }
@@ -96,51 +102,51 @@ pub mod tests {
 
     #[test]
     fn a_balance_outside_the_marks_goes_to_the_target() {
-        let decisions = [0, 99, 100, 600, 601].map(|balance| decide(&facts(balance, 0)));
+        let decisions = [0, 99, 100, 600, 601].map(|balance| wanted(&facts(balance, 0)));
 
         assert_eq!(decisions, [Refill(Sompi(300)), Refill(Sompi(201)), Rest, Rest, Return(Sompi(301))]);
     }
 
     #[test]
     fn one_refill_covers_the_waiting_payments_and_is_not_returned() {
-        assert_eq!(decide(&facts(700, 2_000)), Refill(Sompi(1_600)));
-        assert_eq!(decide(&facts(2_300, 2_000)), Rest);
+        assert_eq!(wanted(&facts(700, 2_000)), Refill(Sompi(1_600)));
+        assert_eq!(wanted(&facts(2_300, 2_000)), Rest);
     }
 
     #[test]
     fn no_transfer_calls_for_another_one() {
         for (balance, needed) in (0..2_000).flat_map(|balance| [0, 1, 250, 900].map(|it| (balance, it))) {
-            let after = match decide(&facts(balance, needed)) {
+            let after = match wanted(&facts(balance, needed)) {
                 Rest => balance,
                 Refill(amount) => balance + amount.0,
                 Return(amount) => balance - amount.0,
             };
 
             assert!((100..=600).contains(&(after - needed)), "{balance} with {needed} waiting");
-            assert_eq!(decide(&facts(after, needed)), Rest);
+            assert_eq!(wanted(&facts(after, needed)), Rest);
         }
     }
 
     #[test]
     fn funds_that_are_not_spendable_yet_prevent_a_refill_but_are_no_surplus() {
-        assert_eq!(decide(&Facts { spare: Sompi(0), ..facts(5_000, 0) }), Rest);
+        assert_eq!(wanted(&Facts { spare: Sompi(0), ..facts(5_000, 0) }), Rest);
     }
 
     #[test]
     fn members_cannot_report_a_surplus_that_the_node_does_not_show() {
-        assert_eq!(decide(&Facts { spare: Sompi(5_000), ..facts(300, 0) }), Rest);
+        assert_eq!(wanted(&Facts { spare: Sompi(5_000), ..facts(300, 0) }), Rest);
     }
 
     #[test]
     fn nothing_competes_with_a_transaction_from_the_reserve() {
         for balance in [0, 5_000] {
-            assert_eq!(decide(&Facts { is_reserve_busy: true, ..facts(balance, 0) }), Rest);
+            assert_eq!(wanted(&Facts { is_reserve_busy: true, ..facts(balance, 0) }), Rest);
         }
     }
 
     #[test]
     fn an_open_surplus_prevents_another_and_delays_a_refill_only_while_it_could_take_it() {
-        let during = |last_surplus| [0, 5_000].map(|it| decide(&Facts { last_surplus, ..facts(it, 0) }));
+        let during = |last_surplus| [0, 5_000].map(|it| wanted(&Facts { last_surplus, ..facts(it, 0) }));
 
         assert_eq!(during(Stage::Waiting), [Rest, Rest]);
         assert_eq!(during(Stage::Unsettled), [Refill(Sompi(300)), Rest]);
@@ -149,16 +155,19 @@ pub mod tests {
     #[test]
     fn no_surplus_is_requested_that_the_policy_would_deny() {
         for least_surplus in [None, Some(Sompi(701))] {
-            assert_eq!(decide(&Facts { marks: Marks { least_surplus, ..MARKS }, ..facts(1_000, 0) }), Rest);
+            assert_eq!(wanted(&Facts { marks: Marks { least_surplus, ..MARKS }, ..facts(1_000, 0) }), Rest);
         }
     }
 
     #[test]
     fn a_payment_that_one_round_counts_twice_neither_causes_nor_enlarges_a_refill() {
-        let confirmed = |before, now| decide(&now).confirmed_by(decide(&before));
+        assert_eq!(decide(&facts(500, 300), &facts(200, 300)), Rest);
+        assert_eq!(decide(&facts(350, 300), &facts(50, 300)), Refill(Sompi(250)));
+    }
 
-        assert_eq!(confirmed(facts(500, 300), facts(200, 300)), Rest);
-        assert_eq!(confirmed(facts(350, 300), facts(50, 300)), Refill(Sompi(250)));
+    #[test]
+    fn members_that_are_always_one_payment_behind_cause_no_refill() {
+        assert_eq!(decide(&facts(300, 250), &facts(150, 150)), Rest);
     }
 
     fn facts(balance: u64, needed: u64) -> Facts {

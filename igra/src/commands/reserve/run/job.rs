@@ -2,7 +2,6 @@
 
 use std::{
     convert::Infallible,
-    mem::replace,
     time::{Duration, Instant},
 };
 
@@ -44,7 +43,8 @@ pub struct Job {
     key: Key,
     admin: Admin,
     poll: Duration,
-    before: Decision,
+    /// The last round's facts, and the DAA score after they were read.
+    before: Option<(Facts, u64)>,
     /// Where the search for the last surplus request starts.
     last_number: u64,
     sent: Option<Sent>,
@@ -66,7 +66,7 @@ impl Job {
             key,
             admin,
             poll: POLL,
-            before: Decision::Rest,
+            before: None,
             last_number: 0,
             sent: None,
             mempool: Mempool::default(),
@@ -89,22 +89,28 @@ impl Job {
         let mut signers =
             Vec::from_iter(signers.into_iter().map(|it| it.with_max_body_bytes(MAX_RESPONSE_BYTES)));
         loop {
-            let troubles = self.round(node, &mut signers).await?;
-            self.admin.show_only(&troubles);
+            self.round(node, &mut signers).await?;
             sleep(self.poll).await;
         }
     }
 
-    /// Returns the present troubles. Fails only if the Kaspa node does.
-    async fn round(&mut self, node: &Kaspad, signers: &mut [Signer]) -> Result<Vec<(Trouble, String)>> {
-        let (before, trust) = (replace(&mut self.before, Decision::Rest), Trust::of(&self.group));
+    /// Fails only if the Kaspa node does.
+    async fn round(&mut self, node: &Kaspad, signers: &mut [Signer]) -> Result<()> {
+        let (before, trust) = (self.before.take(), Trust::of(&self.group));
         let reports = members::reports(signers, self.group.id()).await;
         let daa_score = node.daa_score().await?;
-        let Agreement { members: agreeing, reserve, marks, needed, spare } =
+        let Agreement { members: agreeing, read_through, reserve, marks, needed, spare } =
             match trust.agree(&reports, daa_score).and_then(|agreed| self.check(agreed)) {
                 Ok(agreed) => agreed,
-                Err(pause) => return Ok(vec![pause]),
+                Err(pause) => {
+                    self.admin.show_only(&[pause]);
+                    return Ok(());
+                }
             };
+        if before.is_some_and(|(_, at)| read_through < at && at <= daa_score) {
+            self.before = before;
+            return Ok(());
+        }
         let mut signers = Vec::from_iter(signers.iter_mut().filter(|it| agreeing.contains(&it.member)));
         let look_up =
             async |number| members::look_up(&mut signers, surplus::id(&reserve.address(), number)).await;
@@ -116,10 +122,10 @@ impl Job {
         let facts =
             Facts { marks, balance, needed, spare, is_reserve_busy: self.mempool.is_busy(), last_surplus };
         self.admin.show_facts(&reserve.group_address(), &facts);
-        (self.before, self.last_number) = (decide(&facts), last.number);
+        (self.before, self.last_number) = (Some((facts, node.daa_score().await?)), last.number);
 
         let (mut refill, mut surplus) = (None, last.obstacle());
-        match self.before.confirmed_by(before) {
+        match before.map_or(Decision::Rest, |(before, _)| decide(&before, &facts)) {
             Decision::Rest => {}
             Decision::Refill(wanted) => {
                 refill = self.refill(node, &reserve, &utxos, daa_score, wanted).await?
@@ -127,7 +133,10 @@ impl Job {
             Decision::Return(amount) => surplus = self.send_back(&mut signers, &reserve, amount).await,
         }
         let troubles = [(Trouble::Refill, self.mempool.obstacle().or(refill)), (Trouble::Surplus, surplus)];
-        Ok(troubles.into_iter().filter_map(|(kind, cause)| Some((kind, cause?))).collect())
+        self.admin.show_only(&Vec::from_iter(
+            troubles.into_iter().filter_map(|(kind, cause)| Some((kind, cause?))),
+        ));
+        Ok(())
     }
 
     /// Even a quorum cannot make the key sign for another group. An owner's key could refill, but belongs offline.
@@ -202,7 +211,7 @@ impl Job {
                 return Ok(Some(format!("the Kaspa node rejects the refill: {reason}")));
             }
         }
-        self.before = Decision::Rest;
+        self.before = None;
         Ok(None)
     }
 

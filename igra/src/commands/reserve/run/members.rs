@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
 use futures::future::join_all;
-use igra_api::{EventAnswer, GroupAnswer, RequestQuery, ReserveStatus, routes};
+use igra_api::{EventAnswer, EventQuery, GroupAnswer, RequestQuery, ReserveStatus, routes};
 use igra_group::{GroupId, ReserveRule, Sompi};
 use igra_scripts::reserve::Reserve;
 use tokio::time::timeout;
@@ -20,7 +20,10 @@ const PATIENCE: Duration = Duration::from_secs(5);
 
 pub async fn reports(signers: &mut [Signer], group: GroupId) -> Reports {
     let asked = signers.iter_mut().map(|signer| async move {
-        let report = report(signer, group).await.map_err(|error| in_words(&error));
+        let report = match timeout(PATIENCE, report(signer, group)).await {
+            Ok(report) => report.map_err(|error| in_words(&error)),
+            Err(_) => Err("it does not respond".to_owned()),
+        };
         (signer.member.clone(), report)
     });
     join_all(asked).await.into_iter().collect()
@@ -37,15 +40,17 @@ pub async fn look_up(signers: &mut Vec<&mut Signer>, id: String) -> Vec<EventAns
 }
 
 async fn report(signer: &mut Signer, group: GroupId) -> Result<Report> {
-    let view =
-        timeout(PATIENCE, signer.call(routes::GROUP, &())).await.ok().context("it does not respond")??;
+    let view = signer.call(routes::GROUP, &()).await?;
     ensure!(view.group == group, "it is a member of another group, so correct --url");
     let stop = stop(&view);
     ensure!(view.node_synced || stop.is_some(), "its Kaspa node is down or not synced");
     let reserve = view.reserve.as_deref();
     let needed = reserve.map_or(Sompi::ZERO, |reserve| needed(reserve, view.balance_sompi.0));
-    let spare =
+    let mut spare =
         view.spendable_sompi.0.checked_sub(needed).filter(|_| !view.is_troubled()).unwrap_or_default();
+    if reserve.is_some_and(|reserve| spare > reserve.high_sompi.0) {
+        spare = held(signer).await?.and_then(|held| spare.checked_sub(held)).unwrap_or_default();
+    }
     let terms = reserve.map(terms).transpose()?;
     Ok(Report { name: view.member.clone(), daa_score: view.virtual_daa, stop, terms, needed, spare })
 }
@@ -70,6 +75,14 @@ fn needed(reserve: &ReserveStatus, balance: Sompi) -> Sompi {
         Sompi::ZERO => reserve.waiting_sompi.0,
         shortfall => reserve.waiting_sompi.0.max(balance.saturating_add(shortfall)),
     }
+}
+
+/// The sum of the held payments, or `None` if they fill more than a page. They get no refill, but their funds are no
+/// surplus: refills might not bring them back before the deadline.
+async fn held(signer: &mut Signer) -> Result<Option<Sompi>> {
+    let page = signer.call(routes::EVENTS, &EventQuery::held(None)).await?;
+    let amounts = page.events.iter().filter_map(|payment| Some(payment.amount_sompi?.0));
+    Ok(Sompi::checked_sum(amounts).filter(|_| page.next.is_none()))
 }
 
 fn terms(status: &ReserveStatus) -> Result<(Reserve, Marks)> {

@@ -15,8 +15,9 @@ use super::decide::Stage;
 
 /// The end of a Kaspa address.
 const CHECKSUM_LENGTH: usize = 8;
-/// A request expires soon, because its amount fits only the present balance.
-const LIFETIME_SECONDS: u64 = 120;
+/// A request expires soon, because its amount fits only the present balance. It must outlast the longest
+/// `batch.waitMs`, which is ten minutes.
+const LIFETIME_SECONDS: u64 = 12 * 60;
 
 /// The last surplus request.
 #[derive(Debug)]
@@ -152,7 +153,7 @@ mod tests {
             [601, 660].map(|now| request("kaspa:pq0123456789".to_owned(), 7, Sompi(5), now));
 
         assert_eq!(first, second);
-        assert_eq!((first.id.as_str(), first.deadline), ("surplus-23456789-7", Some(780)));
+        assert_eq!((first.id.as_str(), first.deadline), ("surplus-23456789-7", Some(1_380)));
     }
 
     fn last(views: [EventAnswer; 3]) -> Last {

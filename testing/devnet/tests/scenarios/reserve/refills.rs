@@ -29,7 +29,6 @@ const FUNDED: Sompi = Sompi(TARGET.0 + PAYMENT.0);
 async fn the_job_refills_only_with_the_policys_reserve_and_key_and_pauses_for_a_move() {
     let world = World::start(Plan { coins: vec![kas(50)], ..Plan::default() }).await;
     let reserve = TestReserve::create(&world.fleet, &ReserveOptions::default()).unwrap();
-    reserve.fund(&world.node).await.unwrap();
     let file = |name: &str| world.fleet.folder().join(name);
     fs::rename(file(REFILL_KEY), file("right.key")).unwrap();
     fs::copy(file(OWNER_KEYS[0]), file(REFILL_KEY)).unwrap();
@@ -40,6 +39,11 @@ async fn the_job_refills_only_with_the_policys_reserve_and_key_and_pauses_for_a_
 
     fs::rename(file("right.key"), file(REFILL_KEY)).unwrap();
     job.restart().await.unwrap();
+    job.await_metric("trouble{kind=\"refill\"}", |it| it == 1.0, PATIENCE).await.unwrap();
+    let (status, health) = job.get("/health").await.unwrap();
+    assert!(status == 200 && health.contains("the group is not refilled"), "{health}");
+
+    reserve.fund(&world.node).await.unwrap();
 
     world.node.await_balance(&world.fleet.address(), TARGET, PATIENCE).await.unwrap();
     assert_eq!(job.metric("transfers_total{direction=\"from_reserve\"}").await, Some(1.0));
@@ -59,20 +63,20 @@ async fn a_group_pays_seven_times_its_balance_across_a_reorganisation_a_killed_j
         request_and_undo_the_refill(site, "undone").await;
         pay_from_a_refill(site, "undone").await;
 
-        site.testbed.node.leave_transactions_out(true);
+        site.node.leave_transactions_out(true);
         site.request("killed", PAYMENT).await;
         until_refill_in_mempool(site).await;
         site.jobs[0].restart().await.unwrap();
         site.start_job();
         site.assert_nothing_moves().await;
-        site.testbed.node.leave_transactions_out(false);
+        site.node.leave_transactions_out(false);
         pay_from_a_refill(site, "killed").await;
 
-        site.testbed.fleet.signers[3].kill().await.unwrap();
+        site.fleet.signers[3].kill().await.unwrap();
         site.request("down", PAYMENT).await;
         pay_from_a_refill(site, "down").await;
 
-        let paid = site.testbed.node.utxos(&site.testbed.recipient).await.unwrap();
+        let paid = site.node.utxos(&site.recipient).await.unwrap();
         assert_eq!(Vec::from_iter(paid.iter().map(|it| it.amount_sompi)), [PAYMENT.0; 3]);
         assert!(!site.logs().contains("requested the return"), "{}", site.logs());
         assert_eq!(compare_reports_with_the_chain(site).await, ["from_reserve"; 4]);
@@ -89,14 +93,14 @@ async fn two_jobs_return_each_surplus_once_beyond_all_limits_and_use_none_of_the
         json!([{"name": "day", "window": {"seconds": 86_400}, "limitSompi": limit.0, "scope": "group"}]);
     options.policy.volumes = serde_json::from_value(daily).unwrap();
     run(options, async |site| {
-        site.testbed.node.leave_transactions_out(true);
+        site.node.leave_transactions_out(true);
         site.start_job();
         site.start_job();
         site.until(ReserveRule::SOURCE, &site.surplus_id(1), |it| it["state"] == "submitted").await;
         site.jobs[0].restart().await.unwrap();
         site.assert_nothing_moves().await;
-        let fork = site.testbed.node.state().await.unwrap().virtual_daa_score;
-        site.testbed.node.leave_transactions_out(false);
+        let fork = site.node.state().await.unwrap().virtual_daa_score;
+        site.node.leave_transactions_out(false);
         site.until_balance(TARGET).await;
         reorganise(site, fork, &[]).await;
         site.until_balance(TARGET).await;
@@ -105,7 +109,7 @@ async fn two_jobs_return_each_surplus_once_beyond_all_limits_and_use_none_of_the
         assert_eq!(site.balances().await.1, RESERVE.saturating_add(kas(5_000)));
 
         site.jobs[1].restart().await.unwrap();
-        site.testbed.add_utxos(kas(2_000), 1).await.unwrap();
+        site.deposit(kas(2_000)).await;
         site.until(ReserveRule::SOURCE, &site.surplus_id(2), is_accepted).await;
 
         site.until_balance(TARGET).await;
@@ -113,6 +117,21 @@ async fn two_jobs_return_each_surplus_once_beyond_all_limits_and_use_none_of_the
         assert_eq!(site.json("budget").await["budgets"][0]["usedSompi"], "0");
         site.request("the-whole-limit", limit).await;
         site.until(Fleet::SOURCE, "the-whole-limit", is_accepted).await;
+    })
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes minutes; cargo xtask test --all runs it"]
+async fn the_funds_of_a_held_payment_are_no_surplus() {
+    run(options(kas(5_000)), async |site| {
+        site.request("above-the-tier", kas(3_000)).await;
+        site.until(Fleet::SOURCE, "above-the-tier", |it| it["state"] == "held").await;
+
+        site.start_job();
+
+        let surplus = site.until(ReserveRule::SOURCE, &site.surplus_id(1), is_accepted).await;
+        assert_eq!(surplus["amountSompi"], kas(1_700).0.to_string());
     })
     .await;
 }
@@ -143,14 +162,14 @@ async fn the_job_pauses_without_a_quorum_and_during_a_halt_or_a_freeze() {
     let mut options = options(kas(50));
     options.policy.restrictions.guardians = vec!["anna".to_owned()];
     run(options, async |site| {
-        for signer in &site.testbed.fleet.signers {
+        for signer in &site.fleet.signers {
             signer.command(&["halt", "--reason", "a drill"]).await.unwrap();
         }
         site.start_job();
         until_paused(&site.jobs[0], "stopped", "a drill").await;
         site.assert_nothing_moves().await;
 
-        let (running, down) = site.testbed.fleet.signers.split_at_mut(2);
+        let (running, down) = site.fleet.signers.split_at_mut(2);
         for signer in down {
             signer.stop().await.unwrap();
         }
@@ -160,9 +179,9 @@ async fn the_job_pauses_without_a_quorum_and_during_a_halt_or_a_freeze() {
         until_paused(&site.jobs[0], "members", "2 instead of 3").await;
         site.assert_nothing_moves().await;
 
-        site.testbed.fleet.signers[2].start().unwrap();
+        site.fleet.signers[2].start().unwrap();
         until_paused(&site.jobs[0], "stopped", "a drill").await;
-        site.testbed.fleet.signers[2].command(&["halt", "clear", "--reason", "over"]).await.unwrap();
+        site.fleet.signers[2].command(&["halt", "clear", "--reason", "over"]).await.unwrap();
         site.until_balance(TARGET).await;
 
         site.jobs[0].kill().await.unwrap();
@@ -181,8 +200,8 @@ async fn the_job_pauses_without_a_quorum_and_during_a_halt_or_a_freeze() {
 #[ignore = "takes minutes; cargo xtask test --all runs it"]
 async fn a_waiting_payment_says_when_its_refills_come_and_a_hopeless_or_held_one_gets_none() {
     let mut options = options(TARGET);
-    let reserve = options.reserve.as_mut().unwrap();
-    (reserve.funds, reserve.share_basis_points, reserve.window_seconds) = (kas(600), 2_500, 90);
+    let reserve = &mut options.reserve;
+    (reserve.funds, reserve.share_basis_points, reserve.window_seconds) = (kas(600), 2_500, 30);
     run(options, async |site| {
         site.request("hopeless", kas(950)).await;
         site.request("held", kas(1_001)).await;
@@ -196,10 +215,10 @@ async fn a_waiting_payment_says_when_its_refills_come_and_a_hopeless_or_held_one
         site.until_balance(kas(450)).await;
         let is_next_window = |it: &Value| {
             let missing = it["refill"]["missingSompi"].as_str().and_then(|it| it.parse().ok());
-            missing.is_some_and(|it| Sompi(it) < kas(55)) && it["refill"]["at"].as_u64() > Some(now() + 30)
+            missing.is_some_and(|it| Sompi(it) < kas(55)) && it["refill"]["at"].as_u64() > Some(now() + 10)
         };
         let waiting = site.until(Fleet::SOURCE, "two-windows", is_next_window).await;
-        assert!(waiting["refill"]["at"].as_u64() <= Some(now() + 92), "{waiting}");
+        assert!(waiting["refill"]["at"].as_u64() <= Some(now() + 32), "{waiting}");
         let told = site.igra("why two-windows").await;
         assert!(
             told.contains("The reserve can refill the missing 5") && told.contains("at the earliest"),
@@ -218,9 +237,9 @@ async fn a_waiting_payment_says_when_its_refills_come_and_a_hopeless_or_held_one
 #[ignore = "takes minutes; cargo xtask test --all runs it"]
 async fn a_refill_that_is_outbid_is_replaced_by_one_that_pays_more() {
     run(options(kas(50)), async |site| {
-        site.testbed.node.leave_transactions_out(true);
+        site.node.leave_transactions_out(true);
         site.start_job();
-        let (first, node) = (until_refill_in_mempool(site).await, &site.testbed.node);
+        let (first, node) = (until_refill_in_mempool(site).await, &site.node);
 
         node.crowd(40, 2_000).await.unwrap();
 
@@ -234,8 +253,8 @@ async fn a_refill_that_is_outbid_is_replaced_by_one_that_pays_more() {
 }
 
 /// In the new branch, a refill of 10 KAS has spent the reserve's UTXO instead of the job's.
-async fn request_and_undo_the_refill(site: &Site<'_>, id: &str) {
-    let (node, reserve) = (&site.testbed.node, &site.reserve.descriptor);
+async fn request_and_undo_the_refill(site: &Site, id: &str) {
+    let (node, reserve) = (&site.node, &site.reserve.descriptor);
     let (fork, utxos) =
         (node.state().await.unwrap().virtual_daa_score, node.coins(&reserve.address()).await.unwrap());
     let rival = reserve.refill(&utxos, fork, kas(10), FeeRate::new(100), &reserve.parameters().refill_key);
@@ -248,15 +267,15 @@ async fn request_and_undo_the_refill(site: &Site<'_>, id: &str) {
     site.until_balance(kas(310)).await;
 }
 
-async fn reorganise(site: &Site<'_>, fork: u64, instead: &[Transaction]) {
-    let node = &site.testbed.node;
+async fn reorganise(site: &Site, fork: u64, instead: &[Transaction]) {
+    let node = &site.node;
     node.pause_miner(true);
     let depth = node.state().await.unwrap().virtual_daa_score - fork + 2;
     node.reorg(depth as usize, instead).await.unwrap();
     node.pause_miner(false);
 }
 
-async fn pay_from_a_refill(site: &Site<'_>, id: &str) {
+async fn pay_from_a_refill(site: &Site, id: &str) {
     site.until_balance(FUNDED).await;
     site.bury().await;
     site.until(Fleet::SOURCE, id, is_accepted).await;
@@ -264,19 +283,19 @@ async fn pay_from_a_refill(site: &Site<'_>, id: &str) {
 }
 
 /// Returns the transaction's id.
-async fn until_refill_in_mempool(site: &Site<'_>) -> String {
+async fn until_refill_in_mempool(site: &Site) -> String {
     let last = async || {
         let log = site.logs();
         let (_, id) = log.lines().rfind(|line| line.contains("submitted a refill"))?.rsplit_once(' ')?;
-        matches!(site.testbed.node.transaction(id).await.unwrap(), Seen::Mempool).then(|| id.to_owned())
+        matches!(site.node.transaction(id).await.unwrap(), Seen::Mempool).then(|| id.to_owned())
     };
     site.eventually(last, Option::is_some).await.unwrap()
 }
 
 /// Checks status, metrics, page, feed and statement. Returns the kinds of the statement's rows about the reserve.
-async fn compare_reports_with_the_chain(site: &Site<'_>) -> Vec<String> {
+async fn compare_reports_with_the_chain(site: &Site) -> Vec<String> {
     site.bury().await;
-    let ((group, reserve), api) = (site.balances().await, &site.testbed.fleet.signers[0].api);
+    let ((group, reserve), api) = (site.balances().await, &site.fleet.signers[0].api);
     let shows = |text: String| move |shown: &String| shown.contains(&text);
     site.eventually(async || site.igra("status").await, shows(reserve.to_string())).await;
     site.eventually(async || api.page().await.unwrap().body.to_string(), shows(site.reserve.address())).await;
@@ -293,7 +312,7 @@ async fn compare_reports_with_the_chain(site: &Site<'_>) -> Vec<String> {
     let mut expected = RESERVE.0;
     for item in statement["items"].as_array().unwrap().iter().filter(|item| item["reserve"] == true) {
         let amount: u64 = item["amountSompi"].as_str().unwrap().parse().unwrap();
-        let seen = site.testbed.node.transaction(item["transaction"].as_str().unwrap()).await.unwrap();
+        let seen = site.node.transaction(item["transaction"].as_str().unwrap()).await.unwrap();
         let Seen::Accepted(accepted) = seen else { panic!("{item} is {seen:?}") };
         assert!(accepted.outputs.iter().any(|output| output.amount_sompi == amount), "{item}");
         expected = if item["kind"] == "deposit" { expected - amount } else { expected + amount };
@@ -305,10 +324,10 @@ async fn compare_reports_with_the_chain(site: &Site<'_>) -> Vec<String> {
 }
 
 /// The first surplus request, as a job has left it before the balance fell. It expires in ten seconds.
-fn outdated_surplus(site: &Site<'_>, amount: Sompi) -> Value {
+fn outdated_surplus(site: &Site, amount: Sompi) -> Value {
     let (source, id, recipient) =
         (ReserveRule::SOURCE.to_owned(), site.surplus_id(1), site.reserve.address());
-    let (mut body, group) = (ApiClient::request(&source, &id, &recipient, amount), &site.testbed.fleet.group);
+    let (mut body, group) = (ApiClient::request(&source, &id, &recipient, amount), &site.fleet.group);
     let request = Request { source, id, recipient, amount, deadline: Some(now() + 10), memo: String::new() };
     let signature = sign(site, request.hash(group.network(), group.id())).to_string();
     body["deadline"] = json!(request.deadline);
@@ -316,7 +335,7 @@ fn outdated_surplus(site: &Site<'_>, amount: Sompi) -> Value {
     body
 }
 
-fn sign(site: &Site<'_>, hash: [u8; 32]) -> schnorr::Signature {
+fn sign(site: &Site, hash: [u8; 32]) -> schnorr::Signature {
     site.reserve.refill_key.sign_schnorr(Message::from_digest(hash))
 }
 

@@ -1,30 +1,43 @@
 //! A 3-of-4 group with the production profile, its reserve and its refill jobs.
 //!
-//! Only the depth `final` is shorter than mainnet's. The scenarios mine the other depths instead of waiting for them.
+//! The depth `coin` is that of mainnet. The Kaspa node does not prune, because a reorganisation needs all blocks.
 
 use std::{
-    future::pending,
+    collections::BTreeMap,
     time::{Duration, Instant},
 };
 
+use igra_config::{LogConfig, PolicyFile, TimingConfig};
 use igra_devnet::{
-    Profile, Service, Testbed, TestbedOptions,
+    Fleet, FleetOptions, Node, Service,
     reserve::{ReserveOptions, TestReserve, start_job},
+    signer_binary, start_secured,
+    up::fresh_address,
 };
 use igra_group::{Depths, Network, SOMPI_PER_KAS, Sompi};
 use igra_tx::EventKey;
 use serde_json::Value;
 use tokio::time::sleep;
 
-use crate::world::PATIENCE;
+use crate::world::{PATIENCE, World};
 
 pub const TARGET: Sompi = kas(300);
 pub const RESERVE: Sompi = kas(20_000);
+/// The depths `deposit`, `settled` and `final`. The scenarios mine them instead of waiting.
+const DEPTH: u64 = 300;
 /// A job needs two rounds to act.
 pub const FOUR_ROUNDS: Duration = Duration::from_secs(8);
 
-pub struct Site<'a> {
-    pub testbed: &'a mut Testbed,
+pub struct Options {
+    funds: Sompi,
+    pub policy: PolicyFile,
+    pub reserve: ReserveOptions,
+}
+
+pub struct Site {
+    pub node: Node,
+    pub fleet: Fleet,
+    pub recipient: String,
     pub reserve: TestReserve,
     pub jobs: Vec<Service>,
 }
@@ -34,26 +47,21 @@ pub const fn kas(amount: u64) -> Sompi {
 }
 
 /// The marks are 100, 300 and 600 KAS, and a refill may release 5% in five seconds.
-pub fn options(funds: Sompi) -> TestbedOptions {
-    let (mut options, mut reserve) =
-        (TestbedOptions::new(Profile::Production, funds), ReserveOptions::default());
+pub fn options(funds: Sompi) -> Options {
+    let mut reserve = ReserveOptions::default();
     (reserve.funds, reserve.target) = (RESERVE, TARGET);
-    (options.size, options.reserve) = ((3, 4), Some(reserve));
-    (options.prunes, options.final_depth) = (false, Some(Depths::default().settled));
-    options
+    Options { funds, policy: PolicyFile::default(), reserve }
 }
 
-pub async fn run(options: TestbedOptions, scenario: impl AsyncFnOnce(&mut Site<'_>)) {
-    let work = async |testbed: &mut Testbed| {
-        let mut site = Site { reserve: testbed.reserve.take().unwrap(), testbed, jobs: Vec::new() };
-        scenario(&mut site).await;
-        eprintln!("{}", site.logs());
-        for job in site.jobs {
-            assert!(job.stop().await?.success());
-        }
-        Ok(())
-    };
-    Box::pin(Testbed::run(&options, pending(), work)).await.unwrap();
+pub async fn run(options: Options, scenario: impl AsyncFnOnce(&mut Site)) {
+    let mut site = Box::pin(Site::start(options)).await.unwrap();
+    Box::pin(scenario(&mut site)).await;
+    eprintln!("{}", site.logs());
+    for job in site.jobs {
+        assert!(job.stop().await.unwrap().success());
+    }
+    site.fleet.stop().await.unwrap();
+    site.node.stop().await.unwrap();
 }
 
 /// Waits until the job pauses with this kind of trouble, and says these words.
@@ -70,25 +78,64 @@ pub async fn until_paused(job: &Service, kind: &str, words: &str) {
     }
 }
 
-impl Site<'_> {
+impl Site {
+    async fn start(Options { funds, policy, reserve }: Options) -> anyhow::Result<Self> {
+        let (node, recipient) = (World::node().await, fresh_address());
+        let options = FleetOptions {
+            threshold: 3,
+            members: 4,
+            quorum: None,
+            kaspa_node: node.rpc_url(),
+            own_nodes: BTreeMap::new(),
+            allow: vec![recipient.clone()],
+            policy,
+            folder: None,
+            signer_bin: signer_binary(None)?,
+            environment: Vec::new(),
+            timing: TimingConfig::default(),
+            usual_limits: true,
+            log_level: LogConfig::default().level,
+            predecessor: None,
+        };
+        let mut fleet = Fleet::prepare(options).await?;
+        let depths = Depths { deposit: DEPTH, settled: DEPTH, final_: DEPTH, ..Depths::default() };
+        for signer in &fleet.signers {
+            fleet.group = signer.change_config(|config| config.depths = depths)?.group()?;
+        }
+        fleet.require_approval()?;
+        let reserve = TestReserve::create(&fleet, &reserve)?;
+        reserve.add_to_policy(&fleet)?;
+        start_secured(&mut fleet, RESERVE).await?;
+        fleet.await_ready(PATIENCE).await?;
+        reserve.fund(&node).await?;
+        let site = Self { node, fleet, recipient, reserve, jobs: Vec::new() };
+        site.deposit(funds).await;
+        site.node.admit_strangers(2).await?;
+        Ok(site)
+    }
+
+    pub async fn deposit(&self, amount: Sompi) {
+        self.node.fund_many(&self.fleet.address(), amount, 1).await.unwrap();
+        self.bury().await;
+    }
+
     pub fn start_job(&mut self) {
-        self.jobs.push(start_job(&self.testbed.fleet, &self.testbed.node.rpc_url()).unwrap());
+        self.jobs.push(start_job(&self.fleet, &self.node.rpc_url()).unwrap());
     }
 
     pub async fn request(&self, id: &str, amount: Sompi) {
-        self.post(&self.testbed.fleet.request(id, &self.testbed.recipient, amount)).await;
+        self.post(&self.fleet.request(id, &self.recipient, amount)).await;
     }
 
     pub async fn post(&self, request: &Value) {
-        let receipt = self.testbed.fleet.signers[0].api.post_event(request).await.unwrap();
+        let receipt = self.fleet.signers[0].api.post_event(request).await.unwrap();
         assert!(receipt.status.is_success(), "{}", receipt.body);
     }
 
     /// Waits until the first member's view of a request fits.
     pub async fn until(&self, source: &str, id: &str, fits: impl Fn(&Value) -> bool) -> Value {
         let key = EventKey::of_request(Network::Simnet, source, id).to_string();
-        self.eventually(async || self.testbed.fleet.signers[0].api.event(&key).await.unwrap().body, fits)
-            .await
+        self.eventually(async || self.fleet.signers[0].api.event(&key).await.unwrap().body, fits).await
     }
 
     pub fn surplus_id(&self, number: u64) -> String {
@@ -98,7 +145,7 @@ impl Site<'_> {
 
     /// The balances of the group and of the reserve, as the node has them.
     pub async fn balances(&self) -> (Sompi, Sompi) {
-        let Testbed { node, fleet, .. } = &*self.testbed;
+        let Self { node, fleet, .. } = self;
         (node.balance(&fleet.address()).await.unwrap(), node.balance(&self.reserve.address()).await.unwrap())
     }
 
@@ -116,13 +163,15 @@ impl Site<'_> {
 
     /// Makes all accepted transactions spendable and final.
     pub async fn bury(&self) {
-        self.testbed.bury_deposits(1).await.unwrap();
+        self.node.mine(DEPTH).await.unwrap();
+        let tip = self.node.state().await.unwrap().virtual_daa_score;
+        self.fleet.await_daa_score(tip, PATIENCE).await.unwrap();
     }
 
     /// Runs `igra` with the members' URLs and the client's token. Returns what it prints.
     pub async fn igra(&self, arguments: &str) -> String {
-        let mut igra = self.testbed.fleet.igra(&Vec::from_iter(arguments.split(' '))).unwrap();
-        for signer in &self.testbed.fleet.signers {
+        let mut igra = self.fleet.igra(&Vec::from_iter(arguments.split(' '))).unwrap();
+        for signer in &self.fleet.signers {
             igra.arg("--url").arg(signer.api.url());
         }
         let done = igra.args(["--access", "."]).output().await.unwrap();
