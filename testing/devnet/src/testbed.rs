@@ -130,6 +130,9 @@ impl Testbed {
             memory,
             ..NodeOptions::default()
         };
+        if memory.is_some() {
+            eprintln!("  mining until the Kaspa node has pruned its first blocks");
+        }
         let mut testbed = Self {
             node: Node::start(node).await?,
             fleet,
@@ -139,9 +142,11 @@ impl Testbed {
             profile,
         };
         let whole = async {
+            eprintln!("  starting the signers");
             for fleet in std::iter::once(&mut testbed.fleet).chain(&mut testbed.control) {
                 start_signers(fleet, options).await?;
             }
+            eprintln!("  depositing the funds, and mining until they can be spent");
             testbed.fund(options.funds).await?;
             work(&mut testbed).await
         };
