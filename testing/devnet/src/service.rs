@@ -57,11 +57,6 @@ impl Service {
         Ok(Self { name, command, process, admin, client: http_client(), log_file })
     }
 
-    /// The address of its probes and metrics.
-    pub fn admin(&self) -> SocketAddr {
-        self.admin
-    }
-
     /// Waits until its readiness probe succeeds.
     pub async fn await_ready(&self, within: Duration) -> anyhow::Result<()> {
         let began = Instant::now();

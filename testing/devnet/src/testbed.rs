@@ -55,8 +55,6 @@ pub struct TestbedOptions {
     pub raises_rate_limit: bool,
     /// The node prunes deeper blocks, unless the profile is [`Profile::Quick`]. It mines more than these at its start.
     pub pruning_depth: u64,
-    /// With `false`, the node keeps all blocks, which [`Node::reorg`] needs.
-    pub prunes: bool,
     /// None: that of the profile.
     pub final_depth: Option<u64>,
     /// None: the `igra-signer` beside this program.
@@ -95,7 +93,6 @@ impl TestbedOptions {
             batch_wait_ms: 0,
             raises_rate_limit: false,
             pruning_depth: PRUNING_DEPTH,
-            prunes: true,
             final_depth: None,
             signer_bin: None,
             has_control: false,
@@ -123,7 +120,7 @@ impl Testbed {
         if let Some(reserve) = &reserve {
             reserve.add_to_policy(&fleet)?;
         }
-        let memory = (options.prunes && profile != Profile::Quick).then_some(options.pruning_depth);
+        let memory = (profile != Profile::Quick).then_some(options.pruning_depth);
         let node = NodeOptions {
             rpc: Some(rpc),
             block_interval: Some(BLOCK_INTERVAL),
@@ -204,7 +201,7 @@ impl Testbed {
     }
 
     /// Waits until the group has so many UTXOs, and mines blocks until every UTXO has the depth `deposit`.
-    pub async fn bury_deposits(&self, utxos: usize) -> anyhow::Result<()> {
+    pub(crate) async fn bury_deposits(&self, utxos: usize) -> anyhow::Result<()> {
         // Members seldom read a wallet with many UTXOs, because that takes long.
         let within = READY_WITHIN + Duration::from_millis(5) * utxos as u32;
         self.fleet.await_coins(utxos, within).await?;
