@@ -20,6 +20,8 @@ use self::utxo_stream::UtxoStream;
 
 /// The most addresses in one request. A Kaspa node does not page its response, and a busy one fails on many more.
 pub const PAGE: usize = 1_000;
+/// How many transactions to submit at once. One at a time, a thousand would take minutes at a distant Kaspa node.
+pub const IN_FLIGHT: usize = 32;
 const TIMEOUT: Duration = Duration::from_secs(30);
 
 /// Where the Kaspa node is.

@@ -8,6 +8,7 @@ use std::{
 
 use anyhow::{Result, ensure};
 use clap::Args;
+use futures::{StreamExt, TryStreamExt, stream};
 use igra_config::text::{plural, visible};
 use igra_group::Sompi;
 use igra_scripts::signing::{Input, SigningFile, Spend};
@@ -17,7 +18,7 @@ use serde::Serialize;
 use serde_json::json;
 
 use crate::{
-    kaspad::{Kaspad, NodeFlags},
+    kaspad::{IN_FLIGHT, Kaspad, NodeFlags},
     terminal::{Output, Progress},
 };
 
@@ -88,33 +89,25 @@ async fn send(
     timeout: Duration,
     progress: &Progress,
 ) -> Result<Vec<Sent>> {
-    let unspent = unspent_inputs(node, signed).await?;
-    let (mut pending, mut rejected) = (Vec::<&Spend>::new(), BTreeMap::new());
-    for (at, (spend, transaction)) in signed.iter().enumerate() {
-        if spend.inputs.iter().all(|input| !unspent.contains_key(&input.outpoint)) {
-            continue;
-        }
+    let mut unspent = utxos(node, signed).await?;
+    let submissions = signed.iter().enumerate().map(|(at, (spend, transaction))| {
         progress.doing(format!("sending transaction {} of {}", at + 1, signed.len()));
-        match submit(node, spend, transaction, &unspent).await? {
-            None => pending.push(*spend),
-            Some(reason) => {
-                rejected.insert(at, reason);
-            }
-        }
-    }
+        submit(node, spend, transaction, &unspent)
+    });
+    let rejections: Vec<Option<String>> = stream::iter(submissions).buffered(IN_FLIGHT).try_collect().await?;
     let awaited = async || -> Result<Option<String>> {
-        let unspent = unspent_inputs(node, signed).await?;
+        unspent = utxos(node, signed).await?;
         let is_unspent = |input: &Input| unspent.contains_key(&input.outpoint);
-        let count = pending.iter().filter(|spend| spend.inputs.iter().all(is_unspent)).count();
+        let submitted = signed.iter().zip(&rejections).filter(|(_, rejection)| rejection.is_none());
+        let count = submitted.filter(|((spend, _), _)| spend.inputs.iter().all(is_unspent)).count();
         Ok((count > 0)
             .then(|| format!("the chain to accept {}", plural(count, "transaction", "transactions"))))
     };
     progress.wait(timeout, awaited).await?;
-    let outputs = utxos(node, signed.iter().map(|(spend, _)| spend.to.clone()).collect()).await?;
-    let sent = signed.iter().enumerate().map(|(at, (_, transaction))| {
+    let sent = signed.iter().zip(rejections).map(|((_, transaction), rejection)| {
         let transaction = kaspa::transaction_id(transaction);
-        let outcome = match rejected.remove(&at) {
-            _ if outputs.contains_key(&Outpoint { transaction, index: 0 }) => Outcome::Accepted,
+        let outcome = match rejection {
+            _ if unspent.contains_key(&Outpoint { transaction, index: 0 }) => Outcome::Accepted,
             Some(reason) => Outcome::Rejected { reason },
             None => Outcome::Spent,
         };
@@ -130,6 +123,9 @@ async fn submit(
     transaction: &Transaction,
     unspent: &BTreeMap<Outpoint, Sompi>,
 ) -> Result<Option<String>> {
+    if spend.inputs.iter().all(|input| !unspent.contains_key(&input.outpoint)) {
+        return Ok(None);
+    }
     if let Some(input) = spend.inputs.iter().find(|input| unspent.get(&input.outpoint) != Some(&input.amount))
     {
         return Ok(Some(format!("the UTXO {} is spent, or does not hold {}", input.outpoint, input.amount)));
@@ -137,15 +133,12 @@ async fn submit(
     Ok(node.submit_or_replace(transaction).await?.rejection())
 }
 
-async fn unspent_inputs(
-    node: &Kaspad,
-    signed: &[(&Spend, Transaction)],
-) -> Result<BTreeMap<Outpoint, Sompi>> {
-    utxos(node, signed.iter().flat_map(|(spend, _)| &spend.inputs).map(Input::script).collect()).await
-}
-
-async fn utxos(node: &Kaspad, scripts: BTreeSet<Script>) -> Result<BTreeMap<Outpoint, Sompi>> {
-    let utxos = node.utxos(&Vec::from_iter(scripts)).await?;
+/// Reads the addresses of inputs and outputs together, because the newest blocks can be reordered between two requests.
+async fn utxos(node: &Kaspad, signed: &[(&Spend, Transaction)]) -> Result<BTreeMap<Outpoint, Sompi>> {
+    let sources: BTreeSet<Script> =
+        signed.iter().flat_map(|(spend, _)| &spend.inputs).map(Input::script).collect();
+    let destinations: BTreeSet<Script> = signed.iter().map(|(spend, _)| spend.to.clone()).collect();
+    let utxos = node.utxos(&Vec::from_iter(sources.into_iter().chain(destinations))).await?;
     Ok(utxos.into_iter().map(|utxo| (utxo.outpoint, utxo.amount)).collect())
 }
 

@@ -15,12 +15,10 @@ use igra_tx::{FeeRate, Outpoint, TransactionId, kaspa};
 
 use crate::{
     commands::reserve::{describe, funds::Funds, key::Key},
-    kaspad::{FeeRateFlag, Kaspad, Submitted},
+    kaspad::{FeeRateFlag, IN_FLIGHT, Kaspad, Submitted},
     terminal::Progress,
 };
 
-/// With one submission at a time, a distant Kaspa node would need minutes for a thousand locks.
-const IN_FLIGHT: usize = 32;
 /// How often waiting locks are raised to the present fee rate. Our own locks raise the estimate, so this must be rare.
 const RAISE_EVERY: Duration = Duration::from_secs(15);
 
