@@ -170,7 +170,11 @@ impl New {
                 "every owner must sign, so locked funds are lost with a single key: consider another owner",
             );
         }
-        let refill = reserve.bound(self.balance).at_once;
+        let bound = reserve.bound(self.balance);
+        if bound.per_day.0 > self.balance.0 / 2 {
+            progress.warn("a thief gets most of this reserve in one day: lower --share, or raise --window");
+        }
+        let refill = bound.at_once;
         if refill.saturating_add(self.low) < self.target {
             progress.warn(format!(
                 "one window releases only {refill}, which does not bring the group from --low to --target"

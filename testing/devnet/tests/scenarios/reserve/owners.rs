@@ -25,6 +25,7 @@ async fn a_rehearsal_needs_every_key_and_leaves_real_funds_at_the_cold_address()
     let daily = owners.run(&format!("{} --out daily.json", step(NEW).replace("24h", "1d"))).await;
     let risk = GUIDE.split("```").find_map(|block| block.strip_prefix("text")).unwrap();
     assert!(daily.contains(risk), "{daily}");
+    assert_eq!([&new, &daily].map(|it| it.contains("most of this reserve in one day")), [true, false]);
     assert!(["Do NOT fund", "Send 10 KAS", "unaudited"].iter().all(|words| new.contains(words)), "{new}");
     owners.fund(COIN, 1).await;
     let real_funds = owners.json(&step(LOCK)).await["lockedSompi"].take();
