@@ -159,9 +159,7 @@ async fn a_surplus_request_that_expires_is_followed_by_another_only_after_its_vo
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "takes minutes; cargo xtask test --all runs it"]
 async fn the_job_pauses_without_a_quorum_and_during_a_halt_or_a_freeze() {
-    let mut options = options(kas(50));
-    options.policy.restrictions.guardians = vec!["anna".to_owned()];
-    run(options, async |site| {
+    run(options(kas(50)), async |site| {
         for signer in &site.fleet.signers {
             signer.command(&["halt", "--reason", "a drill"]).await.unwrap();
         }
@@ -188,9 +186,9 @@ async fn the_job_pauses_without_a_quorum_and_during_a_halt_or_a_freeze() {
         site.bury().await;
         site.request("to-below-low", kas(250)).await;
         site.until_balance(kas(50)).await;
-        site.igra("freeze --reason stolen --config alpha/config.yaml --key anna/keys/signing.key").await;
+        site.igra("freeze --reason stolen --config alpha/config.yaml").await;
         site.jobs[0].restart().await.unwrap();
-        until_paused(&site.jobs[0], "stopped", "anna has frozen the group: stolen").await;
+        until_paused(&site.jobs[0], "stopped", "desk has frozen the group: stolen").await;
         site.assert_nothing_moves().await;
     })
     .await;

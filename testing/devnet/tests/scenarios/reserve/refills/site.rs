@@ -103,6 +103,7 @@ impl Site {
             fleet.group = signer.change_config(|config| config.depths = depths)?.group()?;
         }
         fleet.require_approval()?;
+        fleet.change_policy(|policy| policy.restrictions.guardians = vec!["desk".to_owned()])?;
         let reserve = TestReserve::create(&fleet, &reserve)?;
         reserve.add_to_policy(&fleet)?;
         start_secured(&mut fleet, RESERVE).await?;
