@@ -114,6 +114,8 @@ async fn a_take_that_a_refill_has_overtaken_fails_and_a_lock_can_be_undone() {
     owners.world.node.mine(WAIT).await.unwrap();
     assert!(owners.run(&without(&step(TAKE), " send ")).await.contains("Run `igra reserve lock` first"));
     let refill = owners.json(&step(REFILL)).await;
+    // The UTXO index is one block ahead of the chain's acceptance data.
+    owners.world.node.mine(1).await.unwrap();
     let seen = owners.world.node.transaction(refill["transaction"].as_str().unwrap()).await.unwrap();
     assert!(matches!(seen, Seen::Accepted(_)), "{seen:?}");
 

@@ -4,7 +4,7 @@
 use std::{collections::BTreeMap, fs, slice, time::Duration};
 
 use igra_devnet::{
-    Node, NodeOptions, Seen,
+    Node, NodeOptions,
     p2sh::{self, public_key},
     reserve::{DESCRIPTOR, ReserveOptions, TestReserve, submit_unchecked_refill},
     up::fresh_address,
@@ -44,7 +44,7 @@ struct Thief<'a> {
     /// In script order.
     members: Vec<Keypair>,
     address: String,
-    /// The fee of each transaction that it has submitted.
+    /// The fee of each refill that it has submitted.
     fees: BTreeMap<String, u64>,
 }
 
@@ -214,24 +214,19 @@ impl<'a> Thief<'a> {
     }
 
     /// Returns [`Outcome::lost`].
-    async fn empty_the_group(mut self) -> u64 {
-        let (World { node, fleet, .. }, mut loot) = (self.world, 0);
+    async fn empty_the_group(self) -> u64 {
+        let (World { node, fleet, .. }, mut loot, mut fees) = (self.world, 0, 0);
         let script = fleet.group.wallet().redeem_script();
         for utxo in node.coins(&fleet.address()).await.unwrap() {
             let spend =
                 p2sh::spend(&utxo, 0, &[self.all_of(&utxo)], &self.members[..2], &[], &script).unwrap();
             node.submit(&spend).await.unwrap();
-            self.fees.insert(spend.id().to_string(), FEE);
+            // Each accepted refill has left one UTXO here.
+            fees += FEE + self.fees.get(&utxo.outpoint.transaction.to_string()).unwrap_or(&0);
             loot += spend.outputs[0].value;
         }
         node.await_balance(&self.address, Sompi(loot), PATIENCE).await.unwrap();
-        let mut lost = node.balance(&self.address).await.unwrap().0;
-        for (id, fee) in &self.fees {
-            if matches!(node.transaction(id).await.unwrap(), Seen::Accepted(_)) {
-                lost += fee;
-            }
-        }
-        lost
+        node.balance(&self.address).await.unwrap().0 + fees
     }
 
     fn all_of(&self, utxo: &Coin) -> Output {
