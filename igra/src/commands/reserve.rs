@@ -43,7 +43,7 @@ pub enum Reserve {
     Descriptor(descriptor::Descriptor),
     /// Show the balance, the next refill and the locked funds. Needs no key.
     Status(status::Status),
-    /// Send one refill to the group. Needs the refill key or one owner's key.
+    /// Refill the group once, up to a target balance. Needs the refill key or one owner's key.
     Refill(refill::Refill),
     /// Run the job that refills the group and returns its surplus. Needs the refill key.
     #[command(after_help = run::EXAMPLES)]

@@ -3,6 +3,7 @@
 use std::cmp::Reverse;
 
 use anyhow::Result;
+use igra_group::Sompi;
 use igra_scripts::reserve::Reserve;
 use igra_tx::Coin;
 
@@ -27,4 +28,23 @@ impl Funds {
     pub fn all(&self) -> Vec<Coin> {
         self.reserve.iter().chain(&self.cold).cloned().collect()
     }
+}
+
+/// Both come from one response, so another program's refill is either in the balance, or spends the UTXOs that ours
+/// would. The balance omits UTXOs below `dust`.
+pub async fn group_balance_and_reserve_utxos(
+    node: &Kaspad,
+    reserve: &Reserve,
+    dust: Sompi,
+) -> Result<(Sompi, Vec<Coin>)> {
+    let (mut balance, mut utxos) = (Sompi::ZERO, Vec::new());
+    let count = |utxo: Coin| {
+        if utxo.script == *reserve.script() {
+            utxos.push(utxo);
+        } else if utxo.amount >= dust {
+            balance = balance.saturating_add(utxo.amount);
+        }
+    };
+    node.each_utxo(&[reserve.parameters().group.clone(), reserve.script().clone()], count).await?;
+    Ok((balance, utxos))
 }

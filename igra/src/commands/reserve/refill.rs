@@ -1,4 +1,4 @@
-//! `igra reserve refill`: sends one refill from the reserve to the group.
+//! `igra reserve refill`: sends one refill if the group's balance is below a target.
 
 use std::path::PathBuf;
 
@@ -6,10 +6,10 @@ use anyhow::{Result, bail, ensure};
 use clap::Args;
 use igra_group::Sompi;
 use igra_scripts::reserve::{Reserve, Transfer, TransferError};
-use igra_tx::{ALL_MONEY, Coin};
+use igra_tx::{Coin, kaspa};
 use serde_json::json;
 
-use super::{describe, file::DescriptorFlag, funds::Funds, key::Key};
+use super::{describe, file::DescriptorFlag, funds::group_balance_and_reserve_utxos, key::Key};
 use crate::{
     kaspad::{FeeRateFlag, Kaspad, NodeFlags},
     terminal::{Output, Progress, confirm},
@@ -22,9 +22,9 @@ pub struct Refill {
     /// The refill key or an owner's key. If it is encrypted, scripts can set IGRA_KEY_PASSPHRASE_FILE
     #[arg(long, value_name = "FILE")]
     key: PathBuf,
-    /// The amount that the group receives [default: the most that one refill can send]
+    /// The balance that the group should have. The refill sends the difference, as far as the share allows
     #[arg(long, value_name = "KAS")]
-    amount: Option<Sompi>,
+    target: Sompi,
     #[command(flatten)]
     kaspad: NodeFlags,
     #[command(flatten)]
@@ -44,9 +44,40 @@ impl Refill {
         let (reserve, key) = (self.descriptor.read()?, Key::read(&self.key)?);
         key.check_refills(&reserve)?;
         let node = self.kaspad.connect(reserve.network()).await?;
-        let refill = self.build(&node, &reserve, &key).await?;
-        let (id, amount, fee) = (refill.id(), refill.amount, refill.fee);
-        eprintln!("Sends {amount} to the group {}, for a fee of {fee}.", reserve.group_address());
+        // The balance lacks the refill of an interrupted run until the chain accepts it.
+        Progress::new().wait(*self.timeout, async || earlier_spend(&node, &reserve).await).await?;
+        let (balance, utxos) = group_balance_and_reserve_utxos(&node, &reserve, Sompi::ZERO).await?;
+        let refill = match self.missing(balance) {
+            Sompi::ZERO => None,
+            wanted => Some(self.send(&node, &reserve, &key, &utxos, wanted).await?),
+        };
+        self.report(balance, refill.as_ref());
+        Ok(())
+    }
+
+    fn missing(&self, balance: Sompi) -> Sompi {
+        self.target.checked_sub(balance).unwrap_or_default()
+    }
+
+    async fn send(
+        &self,
+        node: &Kaspad,
+        reserve: &Reserve,
+        key: &Key,
+        utxos: &[Coin],
+        wanted: Sompi,
+    ) -> Result<Transfer> {
+        let (daa_score, rate) = (node.daa_score().await?, self.fee_rate.or_estimate(node).await?);
+        let refill = match reserve.refill(utxos, daa_score, wanted, rate, &key.public_key()) {
+            Err(TransferError::NotRipe { ripe_at }) => {
+                let when = describe::when(ripe_at, daa_score);
+                bail!("the group lacks {wanted}, and the next refill is possible {when}")
+            }
+            built => built?,
+        };
+        let (amount, fee) = (refill.amount, refill.fee);
+        eprintln!("The group {} lacks {wanted}.", reserve.group_address());
+        eprintln!("This refill sends {amount}, for a fee of {fee}.");
         eprintln!(
             "The remaining {} then wait {} for their next refill.",
             refill.remainder,
@@ -57,34 +88,36 @@ impl Refill {
         if let Some(reason) = node.submit(&refill.sign(|hash| key.sign(hash))).await?.rejection() {
             bail!("the refill was rejected: {reason}. Check `igra reserve status`, and try again");
         }
-        Progress::new().wait(*self.timeout, async || awaited(&node, &reserve, &refill).await).await?;
-        match self.output {
-            Output::Json => println!(
-                "{}",
-                json!({"transaction": id, "amountSompi": amount.0.to_string(), "feeSompi": fee.0.to_string()})
-            ),
-            Output::Text => println!("Sent {amount} to the group in transaction {id}."),
-        }
-        Ok(())
-    }
-
-    async fn build(&self, node: &Kaspad, reserve: &Reserve, key: &Key) -> Result<Transfer> {
-        let (funds, rate) = (Funds::read(node, reserve).await?, self.fee_rate.or_estimate(node).await?);
-        let wanted = self.amount.unwrap_or(ALL_MONEY);
-        let refill = match reserve.refill(&funds.reserve, funds.daa_score, wanted, rate, &key.public_key()) {
-            Err(TransferError::NotRipe { ripe_at }) => {
-                bail!("the next refill is possible {}", describe::when(ripe_at, funds.daa_score))
-            }
-            built => built?,
-        };
-        ensure!(
-            self.amount.is_none_or(|amount| amount == refill.amount),
-            "one refill can send {} {} now: change --amount, or leave it out",
-            if refill.amount < wanted { "at most" } else { "no less than" },
-            refill.amount
-        );
+        Progress::new().wait(*self.timeout, async || awaited(node, reserve, &refill).await).await?;
         Ok(refill)
     }
+
+    fn report(&self, balance_before: Sompi, refill: Option<&Transfer>) {
+        let (amount, fee) = refill.map(|it| (it.amount, it.fee)).unwrap_or_default();
+        let (id, missing) = (refill.map(Transfer::id), self.missing(balance_before.saturating_add(amount)));
+        match (self.output, id) {
+            (Output::Json, _) => {
+                let [amount, fee, missing] = [amount, fee, missing].map(|it| it.0.to_string());
+                println!(
+                    "{}",
+                    json!({"transaction": id, "amountSompi": amount, "feeSompi": fee, "missingSompi": missing})
+                );
+            }
+            (Output::Text, Some(id)) => println!("Sent {amount} to the group in transaction {id}."),
+            (Output::Text, None) => println!("The group holds {balance_before}, so it needs no refill."),
+        }
+        if missing > Sompi::ZERO {
+            Progress::new().warn(format!(
+                "the group still lacks {missing}: `igra reserve status` shows the next refill"
+            ));
+        }
+    }
+}
+
+async fn earlier_spend(node: &Kaspad, reserve: &Reserve) -> Result<Option<String>> {
+    let spends = node.mempool(reserve.script()).await?;
+    let id = spends.first().map(kaspa::transaction_id);
+    Ok(id.map(|id| format!("the reserve's transaction {id} to leave the mempool")))
 }
 
 async fn awaited(node: &Kaspad, reserve: &Reserve, refill: &Transfer) -> Result<Option<String>> {

@@ -10,7 +10,7 @@ use igra_api::{ErrorCode, routes};
 use igra_config::text::visible;
 use igra_group::{Group, Sompi};
 use igra_scripts::reserve::{Reserve, TransferError};
-use igra_tx::{Coin, Script};
+use igra_tx::Coin;
 use tokio::time::sleep;
 
 use super::{
@@ -22,7 +22,7 @@ use super::{
     surplus::{self, Last},
 };
 use crate::{
-    commands::reserve::key::Key,
+    commands::reserve::{funds::group_balance_and_reserve_utxos, key::Key},
     connect::{Signer, is_refusal},
     kaspad::{Kaspad, NodeFlags, Submitted},
     service::{RECONNECT, members::Members, with_node},
@@ -117,7 +117,9 @@ impl Job {
         let last = Last::find(self.last_number, trust.witnesses, look_up).await;
         let last_surplus = last.stage(daa_score.saturating_sub(self.group.depths().settled));
         self.mempool.note(&node.mempool(reserve.script()).await?, reserve.script(), Instant::now());
-        let (balance, utxos) = self.read_funds(node, &reserve).await?;
+        let began = Instant::now();
+        let (balance, utxos) = group_balance_and_reserve_utxos(node, &reserve, self.group.dust()).await?;
+        self.poll = (began.elapsed() * REST_PER_READ).clamp(POLL, SLOWEST_POLL);
 
         let facts =
             Facts { marks, balance, needed, spare, is_reserve_busy: self.mempool.is_busy(), last_surplus };
@@ -155,22 +157,6 @@ impl Job {
             return Ok(agreed);
         };
         Err((Trouble::Policy, cause))
-    }
-
-    /// The group's balance and the reserve's UTXOs. They come from one response, so another copy's refill is either in
-    /// the balance, or spends the UTXOs that ours would.
-    async fn read_funds(&mut self, node: &Kaspad, reserve: &Reserve) -> Result<(Sompi, Vec<Coin>)> {
-        let (mut balance, mut utxos, began) = (Sompi::ZERO, Vec::new(), Instant::now());
-        let count = |utxo: Coin| {
-            if utxo.script == *reserve.script() {
-                utxos.push(utxo);
-            } else if utxo.amount >= self.group.dust() {
-                balance = balance.saturating_add(utxo.amount);
-            }
-        };
-        node.each_utxo(&[Script::of_wallet(self.group.wallet()), reserve.script().clone()], count).await?;
-        self.poll = (began.elapsed() * REST_PER_READ).clamp(POLL, SLOWEST_POLL);
-        Ok((balance, utxos))
     }
 
     /// Returns why there is no refill, unless that ends by itself.

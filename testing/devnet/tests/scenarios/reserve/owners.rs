@@ -50,10 +50,11 @@ async fn owners_refill_lock_and_take_everything_and_each_step_can_be_repeated() 
     let owners = Owners::start().await;
     owners.fund(COIN, 1).await;
     owners.world.node.mine(WAIT).await.unwrap();
-    owners.refuses(&step(REFILL).replace("25", "50"), "at most 49.99").await;
 
     let refill = owners.json(&step(REFILL)).await;
-    owners.refuses(&step(REFILL), "the next refill is possible in about").await;
+    owners
+        .refuses(&step(REFILL).replace("25", "30"), "lacks 5 KAS, and the next refill is possible in about")
+        .await;
     owners.fund(10 * SOMPI_PER_KAS, 40).await;
     let (lock, again) = (owners.json(&step(LOCK)).await, owners.json(&step(LOCK)).await);
     let take = owners.json(step(TAKE).lines().next().unwrap()).await;
@@ -64,6 +65,31 @@ async fn owners_refill_lock_and_take_everything_and_each_step_can_be_repeated() 
     assert_eq!(total(owners.world.coins_of_group().await), 25 * SOMPI_PER_KAS);
     assert_eq!(total(owners.world.coins_of_recipient().await), COIN + 375 * SOMPI_PER_KAS - fees);
     assert!(owners.json(step(TAKE).lines().next().unwrap()).await["file"].is_null());
+    owners.world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_repeated_refill_never_exceeds_its_target_although_more_utxos_are_old_enough() {
+    let (owners, refill) = (Owners::start().await, step(REFILL));
+    let node = &owners.world.node;
+    owners.fund(100 * SOMPI_PER_KAS, 32).await;
+    node.mine(WAIT).await.unwrap();
+    node.leave_transactions_out(true);
+    owners.refuses(&format!("{refill} --timeout 0s"), "the chain to accept the refill").await;
+    owners.refuses(&format!("{refill} --timeout 0s --fee-rate 5000"), "to leave the mempool").await;
+    node.leave_transactions_out(false);
+
+    for repeated in [&refill, &refill.replace("refill.key", "anna.key"), &refill.replace("25", "10")] {
+        assert!(owners.json(repeated).await["transaction"].is_null());
+    }
+    assert_eq!(total(owners.world.coins_of_group().await), 25 * SOMPI_PER_KAS);
+
+    // One refill releases at most 40 KAS.
+    let higher = refill.replace("25", "90");
+    let partial = owners.json(&higher).await;
+    owners.run(&twice(&higher)).await;
+    assert_eq!(sompi(&partial["missingSompi"]), 25 * SOMPI_PER_KAS + sompi(&partial["feeSompi"]));
+    assert_eq!(total(owners.world.coins_of_group().await), 90 * SOMPI_PER_KAS);
     owners.world.stop().await;
 }
 
