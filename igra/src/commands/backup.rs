@@ -2,6 +2,7 @@
 
 mod audit;
 mod repeat;
+mod reserves;
 mod schedule;
 mod source;
 
@@ -184,6 +185,8 @@ impl BackUp {
             plural(summary.events, "final payment", "final payments"),
             plural(summary.closed, "request that was", "requests that were")
         ));
+        reserves::save(place, &Vec::from_iter(views.iter().filter_map(|view| view.reserve.as_deref())))
+            .await?;
         let counts = check_counts(&told, enough, progress);
         // Only then does the new backup have all that the old ones have.
         let replaces_old = counts.is_ok() && earlier.is_some();
