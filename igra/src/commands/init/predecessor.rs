@@ -1,7 +1,7 @@
 //! `igra init --succeeds`: what a new group takes over from the one whose place it takes.
 
 use anyhow::{Context, Result, ensure};
-use igra_config::Owners;
+use igra_config::{Owners, reserve::descriptor};
 use igra_crds::{
     GroupPolicy, SignerGroup,
     convert::{group_of, rules_as_signed, signed_policy},
@@ -63,7 +63,10 @@ impl Predecessor {
     }
 
     pub fn reserve_warning(&self) -> Option<String> {
-        let addresses = json!(Vec::from_iter(self.policy.spec.restrictions.reserve.as_ref()?.addresses()));
+        let (rule, group) = (self.policy.spec.restrictions.reserve.as_ref()?, &self.wallet);
+        let reserve = descriptor(rule, group.network(), &group.wallet().address().to_string());
+        let cold = reserve.ok().map(|it| it.cold_address()).filter(|it| !rule.former_addresses.contains(it));
+        let addresses = json!(Vec::from_iter(cold.iter().chain(rule.addresses())));
         Some(format!(
             "the new group does not inherit the reserve, which can refill only the old address. Create its own \
              with `igra reserve new`, and add `formerAddresses: {addresses}` to that block of its policy: see \

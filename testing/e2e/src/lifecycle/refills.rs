@@ -59,6 +59,9 @@ async fn recover(bank: &Bank<'_>, reserve: &Reserve) -> Result<((), String)> {
     for kind in [",to_reserve,,1", ",from_reserve,"] {
         prints(bank, "igra statement --group firm", kind).await?;
     }
+    shell
+        .run("mkdir local; igra backup firm --to local; cmp local/firm/reserves/*.json firm-reserve.json")
+        .await?;
     shell.back_up_now(GROUP).await?;
     shell.lose_namespace().await?;
     let told = shell
@@ -87,12 +90,13 @@ async fn found_successor(bank: &Bank<'_>, old: &Reserve) -> Result<(Reserve, Str
     let shell = &bank.shell;
     let init = "igra init firm2 --succeeds firm --threshold 3 --members alpha,beta,gamma,epsilon --no-passphrase --yes";
     let told = shell.run(&format!("{init} 2>&1")).await?;
-    ensure!(told.contains("does not inherit the reserve") && told.contains(&old.address), "{told}");
+    let former = json!([old.cold_address, old.address]);
+    ensure!(told.contains(&format!("formerAddresses: {former}")), "{told}");
     let drafts = shell.run("cat firm2-policy.yaml firm2-group.yaml").await?;
     ensure!(!drafts.contains("reserve"), "{drafts}");
 
     let mut new = Reserve::create(shell, SUCCESSOR, &format!("--config firm2-group.yaml {FLAGS}")).await?;
-    new.rule["formerAddresses"] = json!([old.address]);
+    new.rule["formerAddresses"] = former;
     shell.edit("firm2-policy.yaml", |spec| spec["reserve"] = new.rule.clone())?;
     bank.sign("firm2-policy.yaml").await?;
     shell.run(&format!("{init}; cp firm2-group.yaml firm2-policy.yaml git")).await?;
