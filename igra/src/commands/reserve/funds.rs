@@ -18,33 +18,33 @@ pub struct Funds {
 
 impl Funds {
     pub async fn read(node: &Kaspad, reserve: &Reserve) -> Result<Self> {
-        let mut utxos = node.utxos(&[reserve.script().clone(), reserve.cold_script().clone()]).await?;
-        utxos.sort_by_key(|utxo| (Reverse(utxo.amount), utxo.outpoint));
-        let (cold, unlocked) = utxos.into_iter().partition(|utxo| utxo.script == *reserve.cold_script());
-        Ok(Self { daa_score: node.daa_score().await?, reserve: unlocked, cold })
+        let utxos = node.utxos(&[reserve.script().clone(), reserve.cold_script().clone()]).await?;
+        Ok(Self::of(reserve, utxos, node.daa_score().await?))
+    }
+
+    /// Also returns the group's balance, without UTXOs below `dust`. Both come from one response, so another program's
+    /// refill is either in that balance, or spends the UTXOs that ours would.
+    pub async fn read_with_group(node: &Kaspad, reserve: &Reserve, dust: Sompi) -> Result<(Self, Sompi)> {
+        let (group, mut balance, mut utxos) = (&reserve.parameters().group, Sompi::ZERO, Vec::new());
+        let count = |utxo: Coin| {
+            if utxo.script != *group {
+                utxos.push(utxo);
+            } else if utxo.amount >= dust {
+                balance = balance.saturating_add(utxo.amount);
+            }
+        };
+        node.each_utxo(&[group, reserve.script(), reserve.cold_script()].map(Clone::clone), count).await?;
+        Ok((Self::of(reserve, utxos, node.daa_score().await?), balance))
     }
 
     /// The UTXOs of both addresses.
     pub fn all(&self) -> Vec<Coin> {
         self.reserve.iter().chain(&self.cold).cloned().collect()
     }
-}
 
-/// Both come from one response, so another program's refill is either in the balance, or spends the UTXOs that ours
-/// would. The balance omits UTXOs below `dust`.
-pub async fn group_balance_and_reserve_utxos(
-    node: &Kaspad,
-    reserve: &Reserve,
-    dust: Sompi,
-) -> Result<(Sompi, Vec<Coin>)> {
-    let (mut balance, mut utxos) = (Sompi::ZERO, Vec::new());
-    let count = |utxo: Coin| {
-        if utxo.script == *reserve.script() {
-            utxos.push(utxo);
-        } else if utxo.amount >= dust {
-            balance = balance.saturating_add(utxo.amount);
-        }
-    };
-    node.each_utxo(&[reserve.parameters().group.clone(), reserve.script().clone()], count).await?;
-    Ok((balance, utxos))
+    fn of(reserve: &Reserve, mut utxos: Vec<Coin>, daa_score: u64) -> Self {
+        utxos.sort_by_key(|utxo| (Reverse(utxo.amount), utxo.outpoint));
+        let (cold, unlocked) = utxos.into_iter().partition(|utxo| utxo.script == *reserve.cold_script());
+        Self { daa_score, reserve: unlocked, cold }
+    }
 }

@@ -5,19 +5,21 @@
 //! too little can only repeat an id.
 
 use igra_api::EventAnswer;
-use igra_config::text::visible;
+use igra_config::{BatchRule, text::visible};
 use igra_core::SessionState::{Denied, Expired, Held, Verified};
 use igra_events::{Approval, Request, RequestJson, SignedRequest, Submission};
 use igra_group::{Group, ReserveRule, Sompi};
 use igra_keys::ApproverKey;
+use igra_scripts::reserve::Reserve;
 
 use super::decide::Stage;
+use crate::commands::reserve::{describe::balance, funds::Funds};
 
 /// The end of a Kaspa address.
 const CHECKSUM_LENGTH: usize = 8;
 /// A request expires soon, because its amount fits only the present balance. It must outlast the longest
-/// `batch.waitMs`, which is ten minutes.
-const LIFETIME_SECONDS: u64 = 12 * 60;
+/// `batch.waitMs`.
+const LIFETIME_SECONDS: u64 = BatchRule::LONGEST_WAIT_MS / 1_000 + 120;
 
 /// The last surplus request.
 #[derive(Debug)]
@@ -26,6 +28,21 @@ pub struct Last {
     pub number: u64,
     views: Vec<EventAnswer>,
     witnesses: usize,
+}
+
+/// Owners lock and empty a reserve when its keys are lost or stolen, and the policy names it for at least another
+/// timelock. A surplus must not follow them there.
+pub fn check_is_in_use(reserve: &Reserve, funds: &Funds) -> Result<(), String> {
+    let (unlocked, least) = (balance(&funds.reserve), reserve.smallest_refillable());
+    if unlocked < balance(&funds.cold) {
+        return Err("the reserve is locked: to keep using it, take its funds back to its address".to_owned());
+    }
+    if unlocked < least {
+        return Err(format!(
+            "the reserve is empty, so its owners may have abandoned it: to use it, send at least {least} to its address"
+        ));
+    }
+    Ok(())
 }
 
 /// The id names the reserve, because a successor group inherits the used ids.

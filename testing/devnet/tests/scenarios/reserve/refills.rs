@@ -56,6 +56,33 @@ async fn the_job_refills_only_with_the_policys_reserve_and_key_and_pauses_for_a_
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn no_surplus_goes_to_a_reserve_that_is_empty_or_locked() {
+    let world = World::start(Plan { coins: vec![kas(2_000)], ..Plan::default() }).await;
+    let (node, reserve) =
+        (&world.node, TestReserve::create(&world.fleet, &ReserveOptions::default()).unwrap());
+    reserve.add_to_policy(&world.fleet).unwrap();
+    let job = start_job(&world.fleet, &node.rpc_url()).unwrap();
+    job.await_ready(PATIENCE).await.unwrap();
+    let says = async |words: &str| {
+        let (_, health) = job.get("/health").await.unwrap();
+        assert_eq!(node.balance(&world.fleet.address()).await.unwrap(), kas(2_000));
+        if health.contains(words) { Ok(()) } else { Err(health) }
+    };
+    world.eventually(async || says("the reserve is empty").await).await;
+    for (address, amount) in [(reserve.cold_address(), kas(500)), (reserve.address(), kas(100))] {
+        node.fund_many(&address, amount, 1).await.unwrap();
+        node.await_balance(&address, amount, PATIENCE).await.unwrap();
+    }
+    world.eventually(async || says("the reserve is locked").await).await;
+
+    node.fund_many(&reserve.address(), kas(900), 1).await.unwrap();
+
+    job.await_metric("transfers_total{direction=\"to_reserve\"}", |it| it == 1.0, PATIENCE).await.unwrap();
+    assert!(job.stop().await.unwrap().success());
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "takes minutes; cargo xtask test --all runs it"]
 async fn a_group_pays_seven_times_its_balance_across_a_reorganisation_a_killed_job_and_a_lost_member() {
     run(options(TARGET), async |site| {
