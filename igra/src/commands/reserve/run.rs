@@ -15,7 +15,7 @@ mod surplus;
 
 use std::{net::SocketAddr, path::PathBuf};
 
-use anyhow::Result;
+use anyhow::{Result, ensure};
 use clap::Args;
 use tokio::signal::unix::{SignalKind, signal};
 
@@ -30,7 +30,9 @@ pub const EXAMPLES: &str = "Examples:
     --url http://alpha:8080 --url http://beta:8080 --url http://gamma:8080 --access refill --metrics 127.0.0.1:9090
 
 The job runs until it is stopped, and its token needs the roles read and submit. It stores nothing, and you can run
-several copies. The reserve is optional and unaudited. See docs/guides/refill-from-a-reserve.md.";
+several copies. It needs each member's own URL, not a load balancer.
+
+The reserve is optional and unaudited. See docs/guides/refill-from-a-reserve.md.";
 
 #[derive(Args, Debug)]
 pub struct Run {
@@ -52,7 +54,13 @@ impl Run {
     pub async fn run(self) -> Result<()> {
         let (urls, key, group) = (self.urls.resolve()?, Key::read(&self.key)?, self.wallet.group().await?);
         let mut terminated = signal(SignalKind::terminate())?;
-        let members = Members::find(urls, group.quorum().get().into(), "job", "agree on the reserve").await?;
+        let quorum = group.quorum().get().into();
+        ensure!(
+            urls.url.len() >= quorum,
+            "pass --url once for each member, and for at least {quorum}: behind one load balancer, a dishonest member \
+             could pose as several"
+        );
+        let members = Members::find(urls, quorum, "job", "agree on the reserve").await?;
         let job = Job::new(group, key, Admin::start(self.metrics).await?);
         tokio::select! {
             never = job.run(&self.kaspad, members) => match never {},

@@ -212,6 +212,7 @@ async fn wrong_files_keys_and_networks_are_refused_and_nothing_changes() {
         (format!("{} --descriptor devnet.json", step("Check the reserve")), "is on simnet"),
         (lock.replace("anna.key", "alpha/keys/signing.key"), "neither the refill key nor an owner's key"),
         (lock.replace("lock", "'lock'"), "add --yes"),
+        (lock.replace("lock", "run --config group.yaml --url http://127.0.0.1:1"), "could pose as several"),
         (format!("{sign} --descriptor other.json"), "not safe to sign"),
         (format!("{sign} --descriptor devnet.json"), "not safe to sign"),
         (sign.replace("take.json", "edited-take.json"), "changed or damaged"),
