@@ -2,9 +2,9 @@
 
 use std::{collections::BTreeMap, path::PathBuf, time::Duration};
 
-use anyhow::{Result, bail, ensure};
+use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
-use igra_group::{KeyError, MemberKey, Network, ReserveRule, SignatureScheme, Sompi};
+use igra_group::{KeyError, MemberKey, ReserveRule, SignatureScheme, Sompi};
 use igra_scripts::reserve::{DAA_PER_SECOND, Parameters, Recovery, Reserve, Share};
 use igra_tx::Script;
 use serde_json::{Value, json};
@@ -20,9 +20,6 @@ pub const EXAMPLES: &str = "Examples:
 The keys, the share, the window, the fee cap and the recovery are part of the reserve's address.
 
 The reserve is optional and unaudited. See docs/guides/keep-a-reserve.md.";
-
-/// The other owners need time to notice a lock, and to take the funds before a recovery can.
-const SHORTEST_MAINNET_RECOVERY_DAA: u64 = 7 * 86_400 * DAA_PER_SECOND;
 
 #[derive(Args, Debug)]
 pub struct New {
@@ -91,13 +88,6 @@ impl New {
         {
             bail!("{key} is a member's key: create separate keys for the reserve with `igra keygen`");
         }
-        ensure!(
-            group.network != Network::Mainnet
-                || self.recovery_after.is_none_or(|after| after >= SHORTEST_MAINNET_RECOVERY_DAA),
-            "on mainnet, --recovery-after must be at least {}, because fewer owners can take all funds that long after a \
-             lock. Specify it in days, such as 180d (m means minutes)",
-            describe::span(SHORTEST_MAINNET_RECOVERY_DAA)
-        );
         let script = Script::of_address(group.network, &group.address)?;
         let mut parameters = Parameters::new(
             group.network,
@@ -114,6 +104,8 @@ impl New {
             .zip(self.recovery_after)
             .map(|(threshold, after)| Recovery::new(threshold, after));
         let reserve = Reserve::new(parameters)?;
+        rehearsal::check_rules(&reserve)
+            .context("specify --recovery-after in days, such as 180d (m means minutes)")?;
         ensure!(
             self.balance >= reserve.smallest_refillable(),
             "with a share of {}, a refill needs a balance of {}: raise --balance or --share",

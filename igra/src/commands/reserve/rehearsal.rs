@@ -6,18 +6,21 @@
 use std::path::Path;
 
 use anyhow::{Context, Result, ensure};
-use igra_group::{SOMPI_PER_KAS, Sompi};
+use igra_group::{Network, SOMPI_PER_KAS, Sompi};
 use igra_scripts::{
-    reserve::Reserve,
+    reserve::{DAA_PER_SECOND, Reserve},
     signing::{SigningFile, Spend},
 };
 use igra_tx::Coin;
 
-use super::{file::DEFAULT, funds::Funds};
+use super::{describe, file::DEFAULT, funds::Funds};
 use crate::offline::{
     send::{Outcome, Sent},
     summary::sum,
 };
+
+/// The other owners need time to notice a lock, and to take the funds before a recovery can.
+const SHORTEST_MAINNET_RECOVERY_DAA: u64 = 7 * 86_400 * DAA_PER_SECOND;
 
 /// The instructions for the owners. A step's command is on its second line.
 pub fn steps(reserve: &Reserve, descriptor: &Path) -> [String; 6] {
@@ -38,14 +41,31 @@ pub fn steps(reserve: &Reserve, descriptor: &Path) -> [String; 6] {
     ]
 }
 
+/// Fails for a descriptor that nobody should fund. Such a file still opens, so that owners can get their funds out.
+pub fn check_rules(reserve: &Reserve) -> Result<()> {
+    let Some(recovery) = reserve.parameters().recovery else { return Ok(()) };
+    ensure!(
+        reserve.network() != Network::Mainnet || recovery.after_daa >= SHORTEST_MAINNET_RECOVERY_DAA,
+        "this reserve is unsafe, because {} of its owners could take all funds {} after a lock. On mainnet, a recovery \
+         must wait at least {}",
+        recovery.threshold,
+        describe::span(recovery.after_daa),
+        describe::span(SHORTEST_MAINNET_RECOVERY_DAA)
+    );
+    Ok(())
+}
+
 /// The one locked UTXO that a rehearsal spends.
 pub fn utxo(reserve: &Reserve, funds: &Funds) -> Result<Coin> {
     let most = amount(reserve);
     funds.cold.iter().find(|utxo| utxo.amount <= most).cloned().with_context(|| {
-        format!(
-            "a rehearsal must spend a locked UTXO of at most {most}: send that amount to {}, and run `igra reserve lock`",
-            reserve.address()
-        )
+        // If too many keys prove to be lost, locked funds are lost too, while refills could have released them.
+        let advice = if describe::balance(&funds.reserve) > most {
+            format!("the cold address {}. Do NOT lock this reserve, which has funds", reserve.cold_address())
+        } else {
+            format!("{}, and run `igra reserve lock`", reserve.address())
+        };
+        format!("a rehearsal must spend a locked UTXO of at most {most}: send that amount to {advice}")
     })
 }
 
@@ -59,7 +79,7 @@ pub fn check_inputs(reserve: &Reserve, file: &SigningFile) -> Result<()> {
     let mut inputs = file.spends().iter().flat_map(|spend| &spend.inputs);
     ensure!(
         inputs.all(|input| input.script() == *reserve.cold_script()),
-        "a rehearsal must spend a locked UTXO: run `igra reserve lock`, and prepare a new file"
+        "a rehearsal must spend a locked UTXO: delete the file, and run `igra reserve take --rehearsal`"
     );
     Ok(())
 }

@@ -26,6 +26,7 @@ impl Submit {
         let (reserve, file) = (self.descriptor.read()?, self.flags.read()?);
         reserve.check(&file)?;
         if self.rehearsal {
+            rehearsal::check_rules(&reserve)?;
             rehearsal::check_inputs(&reserve, &file)?;
             rehearsal::check_signatures(&reserve, &file)?;
         }
@@ -40,6 +41,13 @@ impl Submit {
 
 /// A refill or a lock that came before the take has left funds behind, and the owners must not believe them safe.
 fn check_the_rest(file: &SigningFile, sent: &[Sent], funds: &Funds) -> Result<()> {
+    let is_accepted = sent.iter().all(|it| it.outcome == Outcome::Accepted);
+    if !is_accepted {
+        Progress::new().warn(
+            "the destination does not hold every output of this file, so another transaction may have taken the funds: \
+             check that they have arrived",
+        );
+    }
     let mut rest = funds.all();
     rest.retain(|utxo| utxo.script != file.spends()[0].to);
     if rest.is_empty() {
@@ -49,7 +57,7 @@ fn check_the_rest(file: &SigningFile, sent: &[Sent], funds: &Funds) -> Result<()
         "the reserve and its cold address still hold {}: lock the reserve, and prepare a new file",
         describe::utxos(&rest)
     );
-    ensure!(sent.iter().all(|it| it.outcome == Outcome::Accepted), "{advice}");
+    ensure!(is_accepted, "{advice}");
     Progress::new().warn(advice);
     Ok(())
 }

@@ -5,7 +5,7 @@ use std::path::PathBuf;
 use anyhow::{Context, Result};
 use clap::Args;
 
-use super::{file::DescriptorFlag, key::Key, rehearsal, review};
+use super::{describe, file::DescriptorFlag, key::Key, rehearsal, review};
 use crate::{
     offline::{self, terms::Terms},
     terminal::{Output, confirm},
@@ -39,12 +39,16 @@ pub struct Sign {
 impl Sign {
     pub fn run(self) -> Result<()> {
         let (reserve, mut file) = (self.descriptor.read()?, offline::file::read(&self.file)?);
+        if self.rehearsal {
+            rehearsal::check_rules(&reserve)?;
+        }
         let kind =
             reserve.check(&file).with_context(|| format!("{} is not safe to sign", self.file.display()))?;
         self.terms.check(&file, &self.to)?;
         if self.rehearsal {
             rehearsal::check_inputs(&reserve, &file)?;
         }
+        eprintln!("{}\n", describe::rules(&reserve));
         review::show(&reserve, &file, kind);
         let key = Key::read(&self.key)?;
         key.check_owns(&reserve)?;

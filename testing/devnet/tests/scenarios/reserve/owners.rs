@@ -4,6 +4,7 @@ use std::fs;
 
 use igra_devnet::{Node, Seen};
 use igra_group::{Network, SOMPI_PER_KAS, Sompi};
+use igra_scripts::reserve::Reserve;
 use igra_tx::Script;
 use serde_json::{Value, json};
 
@@ -146,6 +147,7 @@ async fn a_take_that_a_refill_has_overtaken_fails_and_a_lock_can_be_undone() {
     assert!(matches!(seen, Seen::Accepted(_)), "{seen:?}");
 
     owners.refuses(step(TAKE).lines().last().unwrap(), "still hold 974.99").await;
+    owners.refuses(step(TAKE).lines().last().unwrap(), "check that they have arrived").await;
     owners.refuses(&step(TAKE), "never overwritten").await;
     owners.run(&format!("rm take.json; TO={}\n{}\n{}", owners.address(), step(LOCK), step(TAKE))).await;
 
@@ -193,6 +195,11 @@ async fn wrong_files_keys_and_networks_are_refused_and_nothing_changes() {
     owners.run(&files).await;
     let mainnet = Script::of_wallet(owners.world.fleet.group.wallet()).to_address(Network::Mainnet).unwrap();
     let new_at = |address: &str| new.replace("--config group.yaml", &format!("--group-address {address}"));
+    let folder = owners.world.fleet.folder();
+    let mut hasty =
+        Reserve::parse(&fs::read(folder.join("reserve.json")).unwrap()).unwrap().parameters().clone();
+    hasty.network = Network::Mainnet;
+    fs::write(folder.join("hasty.json"), Reserve::new(hasty).unwrap().to_json()).unwrap();
     let before = owners.run("cat *.json").await;
 
     for (command, reason) in [
@@ -213,6 +220,9 @@ async fn wrong_files_keys_and_networks_are_refused_and_nothing_changes() {
         (lock.replace("anna.key", "alpha/keys/signing.key"), "neither the refill key nor an owner's key"),
         (lock.replace("lock", "'lock'"), "add --yes"),
         (lock.replace("lock", "run --config group.yaml --url http://127.0.0.1:1"), "could pose as several"),
+        (format!("{sign} --descriptor hasty.json --rehearsal"), "1 of its owners could take all funds"),
+        (format!("{prepare} --rehearsal"), "Do NOT lock"),
+        (sign.replace("sign", "'sign'"), "Recovery:      1 of 3 owners"),
         (format!("{sign} --descriptor other.json"), "not safe to sign"),
         (format!("{sign} --descriptor devnet.json"), "not safe to sign"),
         (sign.replace("take.json", "edited-take.json"), "changed or damaged"),
