@@ -10,11 +10,11 @@ use std::{
 
 use anyhow::{Context, Result, ensure};
 use clap::Args;
-use igra_scripts::reserve::{Locks, Reserve, Transfer};
+use igra_scripts::reserve::{DAA_PER_SECOND, Locks, Reserve, Transfer};
 use igra_tx::FeeRate;
 use serde_json::json;
 
-use self::race::Race;
+use self::race::{Race, Round};
 use super::{describe, file::DescriptorFlag, funds::Funds, key::Key};
 use crate::{
     kaspad::{FeeRateFlag, Kaspad, NodeFlags},
@@ -23,8 +23,9 @@ use crate::{
 };
 
 const PAUSE: Duration = Duration::from_millis(250);
-/// The newest blocks are often reordered, which can undo a lock. So the reserve must be empty in several rounds in a row.
-const EMPTY_ROUNDS: u32 = 4;
+/// The newest blocks are often reordered, which can undo a lock. So the reserve must stay empty for as long as
+/// Kaspa's consensus allows a block to be delayed.
+const EMPTY_DAA: u64 = 5 * DAA_PER_SECOND;
 const UNFINISHED: &str = "the reserve is NOT completely locked";
 
 #[derive(Args, Debug)]
@@ -76,24 +77,30 @@ impl Lock {
 
     /// Runs rounds until nothing lockable is left or the time is up. Returns the funds after that.
     async fn persist(&self, node: &mut Kaspad, reserve: &Reserve, race: &mut Race<'_>) -> Result<Funds> {
-        let (progress, began, mut empty_rounds) = (Progress::new(), Instant::now(), 0);
+        let (progress, began, mut empty_since) = (Progress::new(), Instant::now(), None);
         loop {
             match race.round(node, &progress).await {
-                Ok(0) => empty_rounds += 1,
-                Ok(_) => empty_rounds = 0,
+                Ok(Round { pending: 0, daa_score }) => {
+                    if daa_score >= *empty_since.get_or_insert(daa_score) + EMPTY_DAA {
+                        break;
+                    }
+                    progress.doing("checking that the reserve stays locked");
+                }
+                Ok(_) => empty_since = None,
                 Err(error) => {
                     progress.doing(format!("{}: connecting again", in_words(&error)));
-                    empty_rounds = 0;
+                    empty_since = None;
                     if let Ok(connected) = self.kaspad.connect(reserve.network()).await {
                         mem::replace(node, connected).close().await;
                     }
                 }
             }
-            if empty_rounds == EMPTY_ROUNDS || began.elapsed() > *self.timeout {
-                return Funds::read(node, reserve).await;
+            if began.elapsed() > *self.timeout {
+                break;
             }
             tokio::time::sleep(PAUSE).await;
         }
+        Funds::read(node, reserve).await
     }
 
     fn report(&self, funds: &Funds, accepted: &[&Transfer]) {

@@ -32,6 +32,13 @@ pub struct Race<'a> {
     last_rejection: Option<String>,
 }
 
+/// What one round has found.
+pub struct Round {
+    /// How many locks the chain has yet to accept.
+    pub pending: usize,
+    pub daa_score: u64,
+}
+
 /// A transaction in the mempool that spends a UTXO of the reserve.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Pending {
@@ -44,8 +51,8 @@ impl<'a> Race<'a> {
         Self { reserve, key, fee_rate, raised: None, submitted: BTreeMap::new(), last_rejection: None }
     }
 
-    /// Submits the missing locks, the largest first. Returns how many locks the chain has yet to accept.
-    pub async fn round(&mut self, node: &Kaspad, progress: &Progress) -> Result<usize> {
+    /// Submits the missing locks, the largest first.
+    pub async fn round(&mut self, node: &Kaspad, progress: &Progress) -> Result<Round> {
         let mempool = self.mempool(node).await?;
         let (funds, rate) = (Funds::read(node, self.reserve).await?, self.fee_rate.or_estimate(node).await?);
         let locks =
@@ -70,7 +77,7 @@ impl<'a> Race<'a> {
         if raises {
             self.raised = Some(Instant::now());
         }
-        Ok(count)
+        Ok(Round { pending: count, daa_score: funds.daa_score })
     }
 
     /// The locks of this run whose outputs are at the cold address.

@@ -15,8 +15,9 @@ const NEW: &str = "Create the descriptor";
 const LOCK: &str = "Lock the reserve";
 const REFILL: &str = "Refill by hand";
 const TAKE: &str = "Take the funds";
-/// The guide's window and recovery delay are shortened to this many blocks.
+/// The guide's window and recovery delay are shortened to so many blocks.
 const WAIT: u64 = 100;
+const RECOVERY: u64 = 200;
 const COIN: u64 = 1_000 * SOMPI_PER_KAS;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -161,14 +162,14 @@ async fn one_owner_recovers_only_funds_that_have_been_locked_long_enough() {
     let (owners, recovery) = (Owners::start().await, step("Recover with fewer owners"));
     let node = &owners.world.node;
     owners.fund(COIN, 1).await;
-    node.mine(WAIT).await.unwrap();
+    node.mine(RECOVERY).await.unwrap();
     owners.refuses(&recovery, "a recovery spends only locked UTXOs").await;
     let lock = owners.json(&step(LOCK)).await;
     node.pause_miner(true);
     owners.refuses(&recovery, "A recovery is only possible in about").await;
     owners.refuses(&without(&step(TAKE), "ben.key"), "only 1 of the 2").await;
     node.pause_miner(false);
-    node.mine(WAIT).await.unwrap();
+    node.mine(RECOVERY).await.unwrap();
 
     let file = owners.json(recovery.lines().next().unwrap()).await;
     owners.run(&twice(&recovery)).await;
@@ -327,12 +328,12 @@ impl Owners {
 
     /// Adapts the guide's commands to this network, and confirms each subcommand that is not in quotes.
     fn script(&self, commands: &str) -> String {
-        let wait = format!(" {}s ", WAIT / 10);
+        let [wait, recovery] = [WAIT, RECOVERY].map(|blocks| format!(" {}s ", blocks / 10));
         let commands = commands
             .replace("--config group.yaml", "--config alpha/config.yaml")
             .replace("grpc://localhost:16110", &self.world.node.rpc_url())
             .replace(" 24h ", &wait)
-            .replace(" 180d ", &wait)
+            .replace(" 180d ", &recovery)
             .replace("reserve lock", "reserve lock --yes")
             .replace("reserve refill", "reserve refill --yes")
             .replace("reserve sign", "reserve sign --yes");

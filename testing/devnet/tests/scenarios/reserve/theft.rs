@@ -73,6 +73,35 @@ async fn a_thief_whom_nobody_notices_for_two_windows_gets_one_share_in_each() {
     assert_eq!(outcome.recovered + outcome.owners_fees, FUNDS.0 + HIGH.0 - outcome.lost);
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_lock_that_a_late_block_undoes_is_sent_again() {
+    let world = World::prepare(World::node().await, Plan::default()).await;
+    let (node, (reserve, _)) = (&world.node, create_reserve(&world).await);
+    let TestReserve { descriptor, refill_key: key, .. } = &reserve;
+    node.pause_miner(true);
+    node.mine(descriptor.parameters().window_daa + 10).await.unwrap();
+    let (utxos, fork) =
+        (node.coins(&reserve.address()).await.unwrap(), node.state().await.unwrap().virtual_daa_score);
+    let refill = descriptor.refill(&utxos, fork, HIGH, FeeRate::default(), &public_key(key)).unwrap();
+    let undo = async {
+        while node.rpc().await.unwrap().get_mempool_entries(false, false).await.unwrap().len() < UTXOS {
+            sleep(Duration::from_millis(20)).await;
+        }
+        node.mine(20).await.unwrap();
+        // The command sees an empty reserve in several rounds.
+        sleep(Duration::from_secs(3)).await;
+        node.reorg(22, &[refill.sign(|hash| p2sh::sign(key, hash))]).await.unwrap();
+        node.pause_miner(false);
+    };
+
+    let lock = format!("lock --key owner-3.key --yes --node {}", node.rpc_url());
+    tokio::join!(igra_reserve(&world, &lock), undo);
+
+    assert_eq!(node.balance(&reserve.address()).await.unwrap(), Sompi::ZERO);
+    assert_eq!(node.balance(&world.fleet.address()).await.unwrap(), HIGH.saturating_add(refill.amount));
+    world.stop().await;
+}
+
 async fn theft(unnoticed_windows: u32) -> Outcome {
     let node = Node::start(NodeOptions { block_interval: Some(BLOCK_INTERVAL), ..NodeOptions::default() });
     let world = World::prepare(node.await.unwrap(), Plan::default()).await;
