@@ -17,7 +17,9 @@ pub const EXAMPLES: &str = "Examples:
 
 The command prints the key's entry for `keys` in owners.yaml, or for `approvers` in a policy. If the key file
 already exists, the command leaves it unchanged and prints its entry again. In scripts, set IGRA_KEY_PASSPHRASE_FILE
-to a file that contains the passphrase.";
+to a file that contains the passphrase.
+
+For an owner of a reserve, or for its refill job, create a separate key, and pass its `publicKey` to `igra reserve new`.";
 
 #[derive(Args, Debug)]
 pub struct Keygen {

@@ -45,10 +45,10 @@ pub enum Decision {
     Return(Sompi),
 }
 
-/// Decides on what two rounds both call for, because even a needless refill uses up a window.
+/// Transfers only if two consecutive rounds agree, because even a needless refill uses up a window.
 ///
-/// Members that are behind the job's node report a payment as waiting which the balance lacks already. So the earlier
-/// balance must call for the transfer too, and the members of `now` must have read the chain up to that balance.
+/// A lagging member may report a paid request as waiting, which counts it twice. So the current reports must also justify
+/// the transfer against the previous balance, which the members have caught up with.
 pub fn decide(before: &Facts, now: &Facts) -> Decision {
     wanted(before).and(wanted(now)).and(wanted(&Facts { balance: before.balance, ..*now }))
 }
