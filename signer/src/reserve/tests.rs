@@ -27,6 +27,27 @@ fn the_shortfall_omits_payments_that_refills_cannot_cover_in_time() {
 }
 
 #[test]
+fn a_payment_says_when_refills_cover_its_rivals_too_and_asks_for_no_needless_deposit() {
+    let [alone, among_three, among_many] = [1, 3, 40].map(|payments| {
+        let shared = funded(10_000, 0, NOW);
+        wait_for(&shared, vec![(kas(400), None); payments]);
+        let view = shared.view().unwrap();
+        view.explained("Deposit funds.", view.forecast(kas(350), None, NOW), NOW)
+    });
+
+    assert!(alone.contains("350 KAS now") && !alone.contains("Deposit"), "{alone}");
+    let third_refill = crate::date::time(UnixSeconds(NOW.0 + 2 * HOUR));
+    assert!(
+        among_three.ends_with(&format!("1180 KAS, which refills can bring by {third_refill}.")),
+        "{among_three}"
+    );
+    assert!(
+        among_many.starts_with("Deposit") && among_many.contains("more than the reserve"),
+        "{among_many}"
+    );
+}
+
+#[test]
 fn a_failed_read_keeps_the_balances_marks_them_and_holds_back_no_refill() {
     let shared = funded(10_000, 0, NOW);
     wait_for(&shared, vec![(kas(20_000), None)]);

@@ -93,7 +93,23 @@ impl View {
         if explanation.reason == Reason::FundsMissing
             && let Some(refill) = self.refill(payment, now)
         {
-            explanation.text = format!("{} {}", explanation.text, sentence(refill, now));
+            explanation.text = self.explained(&explanation.text, refill, now);
+        }
+    }
+
+    /// `advice` asks for a deposit, which is needless if the same refill covers all waiting payments.
+    pub(super) fn explained(&self, advice: &str, refill: Refill, now: UnixSeconds) -> String {
+        let (own, all) = (sentence(refill, now), self.status(now).shortfall_sompi.0);
+        if refill.state != RefillState::Expected {
+            return format!("{advice} {own}");
+        }
+        let others = format!("Other payments may get those funds first. Together they lack {all}");
+        match self.forecast(all, None, now).at {
+            None => format!("{advice} {own} {others}, which is more than the reserve can refill."),
+            Some(at) if Some(at) > refill.at => {
+                format!("{advice} {own} {others}, which refills can bring by {}.", time(at))
+            }
+            Some(_) => format!("The payment waits for a refill, and then continues automatically. {own}"),
         }
     }
 
@@ -108,7 +124,7 @@ impl View {
         })
     }
 
-    fn forecast(&self, missing: Sompi, deadline: Option<UnixSeconds>, now: UnixSeconds) -> Refill {
+    pub(super) fn forecast(&self, missing: Sompi, deadline: Option<UnixSeconds>, now: UnixSeconds) -> Refill {
         let refill = |state, at| Refill::new(state, Amount(missing), at);
         let Ok(Reading { funds, outlook }) = self.current(now) else {
             return refill(RefillState::Unknown, None);
