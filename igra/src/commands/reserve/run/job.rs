@@ -126,20 +126,18 @@ impl Job {
         self.admin.show_facts(&reserve.group_address(), &facts);
         (self.before, self.last_number) = (Some((facts, funds.daa_score)), last.number);
 
+        let unused = surplus::check_is_in_use(&reserve, &funds).err();
         let (mut refill, mut surplus) = (None, last.obstacle());
         match before.map_or(Decision::Rest, |(before, _)| decide(&before, &facts)) {
             Decision::Rest => {}
             Decision::Refill(wanted) => {
                 refill = self.refill(node, &reserve, &funds.reserve, daa_score, wanted).await?
             }
-            Decision::Return(amount) => {
-                surplus = match surplus::check_is_in_use(&reserve, &funds) {
-                    Ok(()) => self.send_back(&mut signers, &reserve, amount).await,
-                    Err(cause) => Some(cause),
-                }
-            }
+            Decision::Return(_) if unused.is_some() => surplus.clone_from(&unused),
+            Decision::Return(amount) => surplus = self.send_back(&mut signers, &reserve, amount).await,
         }
-        let troubles = [(Trouble::Refill, self.mempool.obstacle().or(refill)), (Trouble::Surplus, surplus)];
+        let troubles =
+            [(Trouble::Refill, self.mempool.obstacle().or(unused).or(refill)), (Trouble::Surplus, surplus)];
         self.admin.show_only(&Vec::from_iter(
             troubles.into_iter().filter_map(|(kind, cause)| Some((kind, cause?))),
         ));

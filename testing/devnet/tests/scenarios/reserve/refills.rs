@@ -68,12 +68,13 @@ async fn no_surplus_goes_to_a_reserve_that_is_empty_or_locked() {
         assert_eq!(node.balance(&world.fleet.address()).await.unwrap(), kas(2_000));
         if health.contains(words) { Ok(()) } else { Err(health) }
     };
-    world.eventually(async || says("the reserve is empty").await).await;
+    world.eventually(async || says("not returned: the reserve is empty").await).await;
     for (address, amount) in [(reserve.cold_address(), kas(500)), (reserve.address(), kas(100))] {
         node.fund_many(&address, amount, 1).await.unwrap();
         node.await_balance(&address, amount, PATIENCE).await.unwrap();
     }
-    world.eventually(async || says("the reserve is locked").await).await;
+    world.eventually(async || says("not returned: the reserve is locked").await).await;
+    assert_eq!(job.metric("trouble{kind=\"refill\"}").await, Some(1.0));
 
     node.fund_many(&reserve.address(), kas(900), 1).await.unwrap();
 
