@@ -186,13 +186,14 @@ impl Applier<'_> {
     pub async fn evict(&self, member: &str, pods: &BTreeMap<String, Pod>) -> Result<(), Error> {
         let Some(pod) = pods.get(member) else { return Ok(()) };
         let api: Api<Pod> = Api::namespaced(self.client.clone(), &self.group.namespace);
-        let of_group = ListParams::default().labels(&format!("{GROUP_LABEL}={}", self.group.name));
-        let live =
-            request("could not list the group's pods".to_owned(), api.list_metadata(&of_group)).await?;
-        let is_unchanged =
-            |pod: &Pod| live.iter().any(|live| live.resource_version() == pod.resource_version());
-        if !pods.values().all(is_unchanged) {
-            return Ok(());
+        for known in pods.values() {
+            // The API server looks a name up, but scans the whole namespace for a label.
+            let by_name = ListParams::default().fields(&format!("metadata.name={}", known.name_any()));
+            let live =
+                request("could not list the group's pods".to_owned(), api.list_metadata(&by_name)).await?;
+            if live.iter().all(|live| live.resource_version() != known.resource_version()) {
+                return Ok(());
+            }
         }
         self.evict_pod(pod, None).await
     }
