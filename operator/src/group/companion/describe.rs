@@ -140,7 +140,7 @@ impl<'a> Draft<'a> {
 
     fn reserve(&mut self, spec: &RefillSpec) {
         let quorum = usize::from(self.group.group.quorum().get());
-        if self.group.local_members().count() < quorum && spec.remote_urls.is_empty() {
+        if self.group.local_members().count() + spec.remote_urls.len() < quorum {
             let what =
                 format!("the job needs {quorum} members: list the API URLs of those in other clusters");
             self.problems.spec("spec.reserve.remoteUrls", what);

@@ -130,6 +130,8 @@ fn the_refill_job_is_bound_to_its_groups_address_and_may_reach_its_node() {
 #[test]
 fn a_refill_job_that_cannot_reach_a_quorum_is_invalid() {
     let problems = objects(Role::Reserve, |spec| {
+        spec["quorum"] = json!(3);
+        spec["reserve"]["remoteUrls"] = json!(["https://other.example"]);
         for member in 1..3 {
             spec["members"][member]["local"] = Value::Null;
             spec["members"][member]["remote"] = json!({"addresses": [format!("other.example:700{member}")]});
