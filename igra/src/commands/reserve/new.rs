@@ -141,7 +141,9 @@ impl New {
             "  per day:  {} from the reserve, including that first refill, until an owner locks it",
             bound.per_day
         );
-        println!("The thief also gets every deposit that reaches the group.\n");
+        println!(
+            "The thief also gets every deposit that reaches the group, and the funds that it keeps for waiting and held payments.\n"
+        );
         println!("Do NOT fund the reserve or add it to the policy yet. Rehearse first:");
         for (number, step) in (1..).zip(rehearsal::steps(reserve, &self.out)) {
             println!("  {number}. {}", step.replace('\n', "\n       "));
