@@ -66,15 +66,15 @@ async fn no_surplus_goes_to_a_reserve_that_is_empty_or_locked() {
     let says = async |words: &str| {
         let (_, health) = job.get("/health").await.unwrap();
         assert_eq!(node.balance(&world.fleet.address()).await.unwrap(), kas(2_000));
-        if health.contains(words) { Ok(()) } else { Err(health) }
+        let keeps_surplus = job.metric("trouble{kind=\"surplus\"}").await == Some(1.0);
+        if keeps_surplus && health.contains(words) { Ok(()) } else { Err(health) }
     };
-    world.eventually(async || says("not returned: the reserve is empty").await).await;
+    world.eventually(async || says("not refilled: the reserve is empty").await).await;
     for (address, amount) in [(reserve.cold_address(), kas(500)), (reserve.address(), kas(100))] {
         node.fund_many(&address, amount, 1).await.unwrap();
         node.await_balance(&address, amount, PATIENCE).await.unwrap();
     }
-    world.eventually(async || says("not returned: the reserve is locked").await).await;
-    assert_eq!(job.metric("trouble{kind=\"refill\"}").await, Some(1.0));
+    world.eventually(async || says("not refilled: the reserve is locked").await).await;
 
     node.fund_many(&reserve.address(), kas(900), 1).await.unwrap();
 
