@@ -84,7 +84,11 @@ impl Node {
         .await;
         self.child = Some(child);
         answers?;
-        // The first search for a transaction reads the whole chain. On a long one that takes longer than a request may.
+        self.read_chain().await
+    }
+
+    /// A search for a transaction reads all blocks since the last search, which can take longer than a request may.
+    async fn read_chain(&self) -> Result<()> {
         let search = format!("transaction?id={}", "0".repeat(64));
         until("the Kaspa node has read its chain", 180, async || {
             Ok(self.get(&search).await.map(drop).map_err(|error| format!("{error:#}")))
@@ -94,6 +98,7 @@ impl Node {
 
     /// Sends coins of the miner to an address. Returns the transaction id.
     pub async fn fund(&self, address: &str, kas: &str) -> Result<String> {
+        self.read_chain().await?;
         let answer = self.post("fund", &json!({"address": address, "amountKas": kas})).await?;
         Ok(answer["transaction"].as_str().context("the node named no transaction")?.to_owned())
     }
