@@ -17,7 +17,7 @@ pub(crate) enum Filling {
 pub(crate) async fn mine_one(
     rpc: &dyn RpcApi,
     reward_to: &Address,
-    filling: Filling,
+    filling: impl Fn() -> Filling,
     time_ms: Option<u64>,
 ) -> anyhow::Result<Hash> {
     give(rpc, make_block(rpc, reward_to, filling, time_ms).await?).await
@@ -27,13 +27,15 @@ pub(crate) async fn mine_one(
 pub(crate) async fn make_block(
     rpc: &dyn RpcApi,
     reward_to: &Address,
-    filling: Filling,
+    filling: impl Fn() -> Filling,
     time_ms: Option<u64>,
 ) -> anyhow::Result<RpcRawBlock> {
+    // A test may switch the filling, and change the mempool, while the node builds the template.
+    let filling_before = filling();
     let template =
         rpc.get_block_template(reward_to.clone(), vec![]).await.context("could not get a block template")?;
     let mut block = template.block;
-    if filling == Filling::Nothing {
+    if [filling_before, filling()].contains(&Filling::Nothing) {
         keep_the_reward_alone(&mut block)?;
     }
     // Two blocks of the same content must not be the same block.

@@ -348,7 +348,7 @@ impl Inner {
         // After these blocks a rival would come too late.
         self.bustle.rival.lock().await.take();
         for _ in 0..blocks {
-            mine_one(rpc, reward_to, self.filling(), self.past.next_ms()).await?;
+            mine_one(rpc, reward_to, || self.filling(), self.past.next_ms()).await?;
         }
         Ok(())
     }

@@ -76,7 +76,7 @@ impl Branch {
             if grown.len() > removed.len() + MAX_EXTRA {
                 bail!("the branch grew to {} blocks and is not heavier yet", grown.len());
             }
-            let hash = mine_one(second, &self.reward_to, Filling::Mempool, None).await?;
+            let hash = mine_one(second, &self.reward_to, || Filling::Mempool, None).await?;
             grown.push(raw(second.get_block(hash, true).await?)?);
         }
         Ok(grown)

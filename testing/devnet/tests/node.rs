@@ -1,6 +1,7 @@
 //! Tests of the development network itself: a real kaspad pays from the faucet, reorganises, and goes on where it
 //! stopped.
 
+use futures::FutureExt;
 use igra_devnet::{Node, NodeOptions, SHORTEST_MEMORY, Seen, up::fresh_address};
 use igra_group::Sompi;
 use kaspa_consensus_core::config::params::SIMNET_PARAMS;
@@ -19,6 +20,26 @@ async fn a_funded_address_holds_its_coin() {
     assert_eq!(coins.len(), 1);
     assert_eq!((coins[0].transaction.as_str(), coins[0].amount_sompi), (transaction.as_str(), TEN.0));
     assert!(node.state().await.unwrap().synced);
+    node.stop().await.unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_block_in_progress_leaves_out_a_transaction_that_is_submitted_after_the_switch() {
+    let node = Node::start(NodeOptions::default()).await.unwrap();
+    node.mine(20).await.unwrap();
+    for _ in 0..5 {
+        let payment = node.unsent_payment(&fresh_address(), TEN).await.unwrap();
+        node.leave_transactions_out(false);
+        let mut block = Box::pin(node.mine(1).fuse());
+        let _ = futures::poll!(&mut block);
+
+        node.leave_transactions_out(true);
+        node.submit(&payment).await.unwrap();
+        futures::select! { mined = block => mined.unwrap(), complete => () }
+        node.mine(2).await.unwrap();
+
+        assert_eq!(node.transaction(&payment.id().to_string()).await.unwrap(), Seen::Mempool);
+    }
     node.stop().await.unwrap();
 }
 

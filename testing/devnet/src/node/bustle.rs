@@ -91,7 +91,7 @@ impl Inner {
             Some(block) => block,
             None => {
                 let block =
-                    make_block(rpc, &self.faucet.address(), self.filling(), self.past.next_ms()).await?;
+                    make_block(rpc, &self.faucet.address(), || self.filling(), self.past.next_ms()).await?;
                 if bustle.miners_compete.load(Ordering::Relaxed) && rand::thread_rng().gen_bool(CONTESTED) {
                     rival.insert(block.clone()).header.nonce = rand::random();
                 }
