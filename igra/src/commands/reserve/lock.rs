@@ -63,7 +63,8 @@ impl Lock {
         confirm::ask("Lock the reserve?", self.yes)?;
 
         let mut race = Race::new(&reserve, &key, &self.fee_rate);
-        let funds = self.persist(&mut node, &reserve, &mut race).await.context(UNFINISHED)?;
+        let has_stayed_locked = self.persist(&mut node, &reserve, &mut race).await;
+        let funds = Funds::read(&node, &reserve).await.context(UNFINISHED)?;
         let left = reserve.lock(&funds.reserve, funds.daa_score, FeeRate::default(), &key.public_key())?;
         self.report(&funds, &race.accepted(&funds));
         warn(&reserve, &funds, &left);
@@ -72,17 +73,22 @@ impl Lock {
             "{UNFINISHED}: {}. Run this command again, with a higher --fee-rate or another --node",
             race.last_rejection().unwrap_or("the chain did not accept all locks in time")
         );
+        ensure!(
+            has_stayed_locked,
+            "the lock is NOT confirmed: the timeout ended before the reserve had stayed locked for {EMPTY_DAA} blocks. \
+             Run this command again, with a longer --timeout or another --node"
+        );
         Ok(())
     }
 
-    /// Runs rounds until nothing lockable is left or the time is up. Returns the funds after that.
-    async fn persist(&self, node: &mut Kaspad, reserve: &Reserve, race: &mut Race<'_>) -> Result<Funds> {
+    /// Runs rounds until nothing has been lockable for [`EMPTY_DAA`]. Returns false if the timeout ends first.
+    async fn persist(&self, node: &mut Kaspad, reserve: &Reserve, race: &mut Race<'_>) -> bool {
         let (progress, began, mut empty_since) = (Progress::new(), Instant::now(), None);
         loop {
             match race.round(node, &progress).await {
                 Ok(Round { pending: 0, daa_score }) => {
                     if daa_score >= *empty_since.get_or_insert(daa_score) + EMPTY_DAA {
-                        break;
+                        return true;
                     }
                     progress.doing("checking that the reserve stays locked");
                 }
@@ -96,11 +102,10 @@ impl Lock {
                 }
             }
             if began.elapsed() > *self.timeout {
-                break;
+                return false;
             }
             tokio::time::sleep(PAUSE).await;
         }
-        Funds::read(node, reserve).await
     }
 
     fn report(&self, funds: &Funds, accepted: &[&Transfer]) {

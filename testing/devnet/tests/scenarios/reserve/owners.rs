@@ -119,6 +119,27 @@ async fn a_lock_outbids_a_refill_in_the_mempool_or_else_locks_its_remainder() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_lock_fails_if_its_timeout_ends_before_enough_blocks_have_confirmed_it() {
+    let owners = Owners::start().await;
+    let (node, lock) = (&owners.world.node, step(LOCK));
+    owners.fund(COIN, 1).await;
+    node.leave_transactions_out(true);
+    owners.refuses(&format!("{lock} --timeout 0s"), "NOT completely locked").await;
+    node.leave_transactions_out(false);
+    owners.await_status("coldUtxos", json!(1)).await;
+    node.mine(10).await.unwrap();
+    node.pause_miner(true);
+
+    for flags in ["--timeout 0s", "--timeout 1s", "--timeout 1s --output json"] {
+        owners.refuses(&format!("{lock} {flags}"), "NOT confirmed").await;
+    }
+
+    node.pause_miner(false);
+    assert_eq!(owners.json(&lock).await["remainingUtxos"], 0);
+    owners.world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_lock_continues_after_a_restart_of_the_node() {
     let mut owners = Owners::start().await;
     owners.fund(COIN, 3).await;
