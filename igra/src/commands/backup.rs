@@ -23,6 +23,7 @@ use crate::{
     backup::{About, Damaged, Followed, History, Hold, Place, Saved, history, hold, place, saved},
     cluster::{ClusterFlags, GroupName},
     connect::{Signer, group_view},
+    service::members::members_needed,
     terminal::{Output, Progress, in_words, now},
 };
 
@@ -185,8 +186,9 @@ impl BackUp {
             plural(summary.events, "final payment", "final payments"),
             plural(summary.closed, "request that was", "requests that were")
         ));
-        reserves::save(place, &Vec::from_iter(views.iter().filter_map(|view| view.reserve.as_deref())))
-            .await?;
+        let reported = Vec::from_iter(views.iter().filter_map(|view| view.reserve.as_deref()));
+        let needed = members_needed(wallet.threshold(), wallet.quorum()).min(enough);
+        reserves::save(place, &reported, needed).await?;
         let counts = check_counts(&told, enough, progress);
         // Only then does the new backup have all that the old ones have.
         let replaces_old = counts.is_ok() && earlier.is_some();

@@ -8,9 +8,14 @@ use igra_api::ReserveStatus;
 
 use crate::backup::{Place, place};
 
-/// Writes each descriptor that is missing or damaged.
-pub async fn save(place: &Place, reported: &[&ReserveStatus]) -> Result<()> {
-    for reserve in reported.iter().filter_map(|status| status.descriptor.known()) {
+/// Writes each descriptor that is missing or damaged, if `needed` members report it. A dishonest member could otherwise
+/// add a permanent file with each backup.
+pub async fn save(place: &Place, reported: &[&ReserveStatus], needed: usize) -> Result<()> {
+    let descriptors = Vec::from_iter(reported.iter().filter_map(|status| status.descriptor.known()));
+    for reserve in &descriptors {
+        if descriptors.iter().filter(|other| *other == reserve).count() < needed {
+            continue;
+        }
         // The name is derived from the content, so a member cannot overwrite the descriptor of another reserve.
         let (name, json) =
             (format!("reserves/{}.json", reserve.address().replace(':', "-")), reserve.to_json());
@@ -35,25 +40,45 @@ mod tests {
     async fn a_replaced_reserve_keeps_its_descriptor_and_a_damaged_one_is_written_again() {
         let folder = tempfile::tempdir().unwrap();
         let place = Place::open(folder.path().to_str().unwrap(), "till").unwrap();
-        let old = Reserve::parse(include_bytes!("../../../../releases/reserve-1.json")).unwrap();
-        let mut parameters = old.parameters().clone();
-        parameters.window_daa += 10;
-        let new = Reserve::new(parameters).unwrap();
-        let status = |reserve: &Reserve| ReserveStatus::new(reserve.clone(), Default::default());
+        let [old, new] = reserves();
         let path = |reserve: &Reserve| {
             folder.path().join(format!("till/reserves/{}.json", reserve.address().replace(':', "-")))
         };
         let mut misnamed = status(&new);
         misnamed.address = old.address();
 
-        save(&place, &[&status(&old), &status(&new)]).await.unwrap();
+        save(&place, &[&status(&old), &status(&new)], 1).await.unwrap();
         fs::write(path(&new), "{").unwrap();
-        save(&place, &[&misnamed]).await.unwrap();
-        save(&place, &[]).await.unwrap();
+        save(&place, &[&misnamed], 1).await.unwrap();
+        save(&place, &[], 1).await.unwrap();
 
         for reserve in [old, new] {
             assert_eq!(Reserve::parse(&fs::read(path(&reserve)).unwrap()).unwrap(), reserve);
         }
         assert!(saved::names(&place).await.unwrap().is_empty());
+    }
+
+    #[tokio::test]
+    async fn a_descriptor_that_only_one_member_reports_is_not_saved() {
+        let folder = tempfile::tempdir().unwrap();
+        let place = Place::open(folder.path().to_str().unwrap(), "till").unwrap();
+        let [real, invented] = reserves();
+
+        save(&place, &[&status(&invented), &status(&real), &status(&real)], 2).await.unwrap();
+
+        let files = fs::read_dir(folder.path().join("till/reserves")).unwrap();
+        let saved = Vec::from_iter(files.map(|file| fs::read_to_string(file.unwrap().path()).unwrap()));
+        assert_eq!(saved, [real.to_json()]);
+    }
+
+    fn reserves() -> [Reserve; 2] {
+        let first = Reserve::parse(include_bytes!("../../../../releases/reserve-1.json")).unwrap();
+        let mut parameters = first.parameters().clone();
+        parameters.window_daa += 10;
+        [first, Reserve::new(parameters).unwrap()]
+    }
+
+    fn status(reserve: &Reserve) -> ReserveStatus {
+        ReserveStatus::new(reserve.clone(), Default::default())
     }
 }
