@@ -1,5 +1,6 @@
 //! `igra reserve`: the commands for a reserve, from which the chain lets only a share reach the group in each window.
 
+mod balances;
 mod describe;
 mod descriptor;
 mod file;

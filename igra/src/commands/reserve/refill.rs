@@ -9,7 +9,7 @@ use igra_scripts::reserve::{Reserve, Transfer, TransferError};
 use igra_tx::{Coin, kaspa};
 use serde_json::json;
 
-use super::{describe, file::DescriptorFlag, funds::Funds, key::Key};
+use super::{balances::Balances, describe, file::DescriptorFlag, key::Key};
 use crate::{
     kaspad::{FeeRateFlag, Kaspad, NodeFlags},
     terminal::{Output, Progress, confirm},
@@ -46,12 +46,12 @@ impl Refill {
         let node = self.kaspad.connect(reserve.network()).await?;
         // The balance lacks the refill of an interrupted run until the chain accepts it.
         Progress::new().wait(*self.timeout, async || earlier_spend(&node, &reserve).await).await?;
-        let (funds, balance) = Funds::read_with_group(&node, &reserve, Sompi::ZERO).await?;
-        let refill = match self.missing(balance) {
+        let balances = Balances::read(&node, &reserve, Sompi::ZERO).await?;
+        let refill = match self.missing(balances.group) {
             Sompi::ZERO => None,
-            wanted => Some(self.send(&node, &reserve, &key, &funds, wanted).await?),
+            wanted => Some(self.send(&node, &reserve, &key, &balances, wanted).await?),
         };
-        self.report(balance, refill.as_ref());
+        self.report(balances.group, refill.as_ref());
         Ok(())
     }
 
@@ -64,11 +64,11 @@ impl Refill {
         node: &Kaspad,
         reserve: &Reserve,
         key: &Key,
-        funds: &Funds,
+        balances: &Balances,
         wanted: Sompi,
     ) -> Result<Transfer> {
-        let (daa_score, rate) = (funds.daa_score, self.fee_rate.or_estimate(node).await?);
-        let refill = match reserve.refill(&funds.reserve, daa_score, wanted, rate, &key.public_key()) {
+        let (daa_score, rate) = (balances.daa_score, self.fee_rate.or_estimate(node).await?);
+        let refill = match reserve.refill(&balances.utxos, daa_score, wanted, rate, &key.public_key()) {
             Err(TransferError::NotRipe { ripe_at }) => {
                 let when = describe::when(ripe_at, daa_score);
                 bail!("the group lacks {wanted}, and the next refill is possible {when}")

@@ -22,7 +22,7 @@ use super::{
     surplus::{self, Last},
 };
 use crate::{
-    commands::reserve::{funds::Funds, key::Key},
+    commands::reserve::{balances::Balances, key::Key},
     connect::{Signer, is_refusal},
     kaspad::{Kaspad, NodeFlags, Submitted},
     service::{RECONNECT, members::Members, with_node},
@@ -118,20 +118,20 @@ impl Job {
         let last_surplus = last.stage(daa_score.saturating_sub(self.group.depths().settled));
         self.mempool.note(&node.mempool(reserve.script()).await?, reserve.script(), Instant::now());
         let began = Instant::now();
-        let (funds, balance) = Funds::read_with_group(node, &reserve, self.group.dust()).await?;
+        let balances = Balances::read(node, &reserve, self.group.dust()).await?;
         self.poll = (began.elapsed() * REST_PER_READ).clamp(POLL, SLOWEST_POLL);
 
-        let facts =
-            Facts { marks, balance, needed, spare, is_reserve_busy: self.mempool.is_busy(), last_surplus };
+        let (balance, is_reserve_busy) = (balances.group, self.mempool.is_busy());
+        let facts = Facts { marks, balance, needed, spare, is_reserve_busy, last_surplus };
         self.admin.show_facts(&reserve.group_address(), &facts);
-        (self.before, self.last_number) = (Some((facts, funds.daa_score)), last.number);
+        (self.before, self.last_number) = (Some((facts, balances.daa_score)), last.number);
 
-        let unused = surplus::check_is_in_use(&reserve, &funds).err();
+        let unused = surplus::check_is_in_use(&reserve, &balances).err();
         let (mut refill, mut surplus) = (None, last.obstacle());
         match before.map_or(Decision::Rest, |(before, _)| decide(&before, &facts)) {
             Decision::Rest => {}
             Decision::Refill(wanted) => {
-                refill = self.refill(node, &reserve, &funds.reserve, daa_score, wanted).await?
+                refill = self.refill(node, &reserve, &balances.utxos, daa_score, wanted).await?
             }
             Decision::Return(_) if unused.is_some() => surplus.clone_from(&unused),
             Decision::Return(amount) => surplus = self.send_back(&mut signers, &reserve, amount).await,

@@ -13,7 +13,7 @@ use igra_keys::ApproverKey;
 use igra_scripts::reserve::Reserve;
 
 use super::decide::Stage;
-use crate::commands::reserve::{describe::balance, funds::Funds};
+use crate::commands::reserve::balances::Balances;
 
 /// The end of a Kaspa address.
 const CHECKSUM_LENGTH: usize = 8;
@@ -32,9 +32,9 @@ pub struct Last {
 
 /// Owners lock and empty a reserve when its keys are lost or stolen, and the policy names it for at least another
 /// timelock. A surplus must not follow them there.
-pub fn check_is_in_use(reserve: &Reserve, funds: &Funds) -> Result<(), String> {
-    let (unlocked, least) = (balance(&funds.reserve), reserve.smallest_refillable());
-    if unlocked < balance(&funds.cold) {
+pub fn check_is_in_use(reserve: &Reserve, balances: &Balances) -> Result<(), String> {
+    let (unlocked, least) = (balances.reserve, reserve.smallest_refillable());
+    if unlocked < balances.cold {
         return Err("the reserve is locked: to keep using it, take its funds back to its address".to_owned());
     }
     if unlocked < least {
