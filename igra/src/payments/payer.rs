@@ -74,6 +74,7 @@ impl PayerFlags {
         let ClusterGroup { cluster, group, wallet, access } = &reached;
         let name = group.metadata.name.clone().unwrap_or_default();
         let rules = Rules::of_resource(&group.spec.policy_ref.name, &reached.policy().await?.spec);
+        let rules = rules.for_source(self.source.as_deref());
         let source =
             Source::choose(&rules, self.source.as_deref(), Credentials::key(Some(access), &self.key_file)?)?;
         let signers = reached.ready_ones()?;
@@ -92,6 +93,7 @@ impl PayerFlags {
     }
 
     async fn at_urls(&self, rules: Rules) -> Result<Payer> {
+        let rules = rules.for_source(self.source.as_deref());
         let key = Credentials::key(self.target.urls.access().as_ref(), &self.key_file)?;
         let source = Source::choose(&rules, self.source.as_deref(), key)?;
         let (signers, silent, wallet) = self.target.urls.identify().await?;

@@ -6,7 +6,7 @@ use igra_crds::{
     GroupPolicySpec,
     convert::{policy::readable_rules, problems::Problems},
 };
-use igra_group::Sompi;
+use igra_group::{ReserveRule, Sompi};
 use igra_tx::SMALLEST_PAYMENT;
 
 /// A policy from a GroupPolicy or from a file.
@@ -20,6 +20,22 @@ impl Rules {
     /// Members keep paying while the operator refuses a change of their policy, so a mistake in it is no error here.
     pub fn of_resource(name: &str, spec: &GroupPolicySpec) -> Self {
         Self { name: name.to_owned(), policy: readable_rules(spec, None, &mut Problems::default()) }
+    }
+
+    /// The rules as they apply to the source that the user has named. The source that a reserve implies has its own key
+    /// and recipient, and is never the default.
+    pub fn for_source(mut self, name: Option<&str>) -> Self {
+        let policy = &mut self.policy;
+        if name == Some(ReserveRule::SOURCE)
+            && let Some(reserve) = &policy.restrictions.reserve
+            && let Some((source, keys)) =
+                policy.sources_with_keys().into_iter().find(|(it, _)| it.name == ReserveRule::SOURCE)
+        {
+            (policy.destinations.allow, policy.destinations.anyone) = (vec![reserve.address.clone()], false);
+            policy.sources.push(source);
+            policy.approvers = keys;
+        }
+        self
     }
 
     /// The sources of requests, by name.

@@ -17,8 +17,8 @@ use crate::{
 const FLAGS: &str = "--balance 2000 --share 20% --window 10s --low 40 --target 100 --high 200";
 /// The payments of each round in KAS. They stay below the approval tier, and add up to more than the mark `high`.
 const ROUNDS: [[u64; 5]; 3] = [[36, 41, 42, 47, 48], [37, 40, 43, 46, 49], [35, 38, 39, 44, 45]];
-/// An empty reserve gets no surplus.
-const SEED_KAS: u64 = 5;
+/// The job returns the rest of the first deposit, because the reserve then holds more than that.
+const BY_HAND_KAS: u64 = 990;
 const REHEARSAL_KAS: u64 = 10;
 /// Each of the two locks may pay 2 KAS.
 const MOST_FEES_KAS: u64 = 5;
@@ -51,7 +51,8 @@ async fn open(bank: &Bank<'_>) -> Result<(Reserve, String)> {
     shell.edit("git/policy.yaml", |spec| spec["reserve"] = reserve.rule.clone())?;
     shell.edit("git/group.yaml", |spec| spec["reserve"] = reserve.job())?;
     bank.open().await?;
-    bank.node.fund(&reserve.address, &SEED_KAS.to_string()).await?;
+    let flags = "--source reserve --id surplus-first --key firm-refill.key --group firm --timeout 0s";
+    shell.run(&format!("igra pay {} {BY_HAND_KAS} {flags}", reserve.address)).await?;
     start_job(bank, &reserve).await?;
     prints(bank, "igra status firm", "holds 1").await?;
     Ok((reserve, String::new()))
@@ -59,7 +60,7 @@ async fn open(bank: &Bank<'_>) -> Result<(Reserve, String)> {
 
 async fn recover(bank: &Bank<'_>, reserve: &Reserve) -> Result<((), String)> {
     let shell = &bank.shell;
-    for kind in [",to_reserve,,1", ",from_reserve,"] {
+    for kind in [",to_reserve,,990", ",to_reserve,,909", ",from_reserve,"] {
         prints(bank, "igra statement --group firm", kind).await?;
     }
     shell
@@ -163,9 +164,7 @@ async fn funds_add_up(bank: &Bank<'_>, new: &Reserve) -> Result<String> {
             node.balance(&successor),
             node.balance(&new.address)
         )?;
-        let fees = Sompi(
-            ((FUNDS_KAS + SEED_KAS + REHEARSAL_KAS) * SOMPI_PER_KAS).abs_diff(paid.0 + working.0 + kept.0),
-        );
+        let fees = Sompi(((FUNDS_KAS + REHEARSAL_KAS) * SOMPI_PER_KAS).abs_diff(paid.0 + working.0 + kept.0));
         let found =
             format!("paid {paid} and {fees} of fees; the successor has {working}, and its reserve {kept}");
         Ok(if fees.0 < MOST_FEES_KAS * SOMPI_PER_KAS { Ok(found) } else { Err(found) })

@@ -134,7 +134,12 @@ impl Job {
                 refill = self.refill(node, &reserve, &balances.utxos, daa_score, wanted).await?
             }
             Decision::Return(_) if unused.is_some() => surplus.clone_from(&unused),
-            Decision::Return(amount) => surplus = self.send_back(&mut signers, &reserve, amount).await,
+            Decision::Return(amount) => {
+                surplus = match surplus::check_amount(amount, &balances) {
+                    Ok(()) => self.send_back(&mut signers, &reserve, amount).await,
+                    Err(cause) => Some(cause),
+                }
+            }
         }
         let troubles =
             [(Trouble::Refill, self.mempool.obstacle().or(unused).or(refill)), (Trouble::Surplus, surplus)];

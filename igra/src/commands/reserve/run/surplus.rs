@@ -30,19 +30,27 @@ pub struct Last {
     witnesses: usize,
 }
 
-/// Owners lock and empty a reserve when its keys are lost or stolen, and the policy names it for at least another
-/// timelock. A surplus must not follow them there.
+/// Owners lock and empty a reserve when its keys are lost or stolen, and changing the policy takes them longer. A surplus
+/// must not go there meanwhile.
 pub fn check_is_in_use(reserve: &Reserve, balances: &Balances) -> Result<(), String> {
-    let (unlocked, least) = (balances.reserve, reserve.smallest_refillable());
-    if unlocked < balances.cold {
+    if balances.reserve < balances.cold {
         return Err("the reserve is locked: to keep using it, take its funds back to its address".to_owned());
     }
-    if unlocked < least {
-        return Err(format!(
-            "the reserve is empty, so its owners may have abandoned it: to use it, send at least {least} to its address"
-        ));
+    if balances.reserve < reserve.smallest_refillable() {
+        return Err("the reserve is empty, so its owners may have abandoned it: to use it, fund it by hand"
+            .to_owned());
     }
     Ok(())
+}
+
+/// The owners may have taken the funds to the group. A thief's small deposit to the reserve must not bring them back.
+/// The job sends no part of such a surplus, because each part would make room for a larger one.
+pub fn check_amount(surplus: Sompi, balances: &Balances) -> Result<(), String> {
+    if surplus <= balances.reserve {
+        return Ok(());
+    }
+    Err("it is larger than the reserve's balance. If the owners have abandoned the reserve, remove it from the policy. \
+         Otherwise send the surplus by hand, with `igra pay --source reserve`".to_owned())
 }
 
 /// The id names the reserve, because a successor group inherits the used ids.

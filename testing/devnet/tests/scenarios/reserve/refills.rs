@@ -19,8 +19,9 @@ use secp256k1::{Message, schnorr};
 use serde_json::{Value, json};
 
 use self::site::{RESERVE, Site, TARGET, kas, options, run, until_paused};
-use crate::world::{PATIENCE, Plan, World};
+use crate::world::{PATIENCE, Plan, World, commands};
 
+const GUIDE: &str = include_str!("../../../../../docs/guides/refill-from-a-reserve.md");
 /// It is above the mark `high`, so the refill for it looks like a surplus.
 const PAYMENT: Sompi = kas(700);
 const FUNDED: Sompi = Sompi(TARGET.0 + PAYMENT.0);
@@ -56,7 +57,7 @@ async fn the_job_refills_only_with_the_policys_reserve_and_key_and_pauses_for_a_
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn no_surplus_goes_to_a_reserve_that_is_empty_or_locked() {
+async fn no_surplus_goes_to_a_reserve_that_is_empty_or_locked_or_holds_less() {
     let world = World::start(Plan { coins: vec![kas(2_000)], ..Plan::default() }).await;
     let (node, reserve) =
         (&world.node, TestReserve::create(&world.fleet, &ReserveOptions::default()).unwrap());
@@ -76,11 +77,52 @@ async fn no_surplus_goes_to_a_reserve_that_is_empty_or_locked() {
     }
     world.eventually(async || says("not refilled: the reserve is locked").await).await;
 
-    node.fund_many(&reserve.address(), kas(900), 1).await.unwrap();
+    node.fund_many(&reserve.address(), kas(1_599), 1).await.unwrap();
+    world.eventually(async || says("larger than the reserve's balance").await).await;
+
+    node.fund_many(&reserve.address(), kas(1), 1).await.unwrap();
 
     job.await_metric("transfers_total{direction=\"to_reserve\"}", |it| it == 1.0, PATIENCE).await.unwrap();
     assert!(job.stop().await.unwrap().success());
     world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes minutes; cargo xtask test --all runs it"]
+async fn a_surplus_above_the_reserves_balance_leaves_only_by_hand_even_after_a_restart_with_a_member_down() {
+    let mut options = options(kas(5_000));
+    options.reserve.funds = kas(10);
+    run(options, async |site| {
+        site.fleet.signers[3].kill().await.unwrap();
+        site.start_job();
+        for (deposit, balance) in [(90, 100), (4_599, 4_699)] {
+            site.node.fund_many(&site.reserve.address(), kas(deposit), 1).await.unwrap();
+            site.jobs[0].restart().await.unwrap();
+            site.jobs[0].await_ready(PATIENCE).await.unwrap();
+            site.eventually(
+                async || {
+                    assert_eq!(site.balances().await.0, kas(5_000));
+                    site.jobs[0].get("/health").await.unwrap().1
+                },
+                |health| health.contains("larger than the reserve's balance"),
+            )
+            .await;
+            assert_eq!(site.balances().await.1, kas(balance));
+        }
+
+        let pay = commands(GUIDE, "Fund the reserve")
+            .trim()
+            .replace("igra ", "")
+            .replace("$RESERVE 500000", &format!("{} 3000", site.reserve.address()));
+        for _ in 0..2 {
+            site.igra(&format!("{pay} --policy alpha/policy.yaml --timeout 0s")).await;
+        }
+
+        site.until_balance(TARGET).await;
+        site.until(ReserveRule::SOURCE, &site.surplus_id(1), is_accepted).await;
+        site.assert_nothing_moves().await;
+    })
+    .await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
