@@ -1,6 +1,7 @@
 //! `igra pay`: pays one address, or a list of payments.
 
 mod replace;
+mod surplus;
 
 use std::{path::PathBuf, time::Duration};
 
@@ -32,6 +33,7 @@ pub const EXAMPLES: &str = "Examples:
   igra pay --file payouts.csv
   igra pay --file payouts.csv --url http://alpha:8080 --url http://beta:8080 --policy policy.yaml --access anna
   igra pay kaspa:qq… 12.5 --id order-7 --key shop.pem
+  igra pay RESERVE_ADDRESS 5000 --source reserve --id surplus-may --key refill.key
 
 The id identifies a payment, so the same command pays only once, however often you run it. Without --id, the id is
 derived from the address, amount and memo, and a second identical payment fails.
@@ -113,6 +115,9 @@ impl Pay {
             known => known?,
         };
         self.refuse_unnamed_repeat(id, &known)?;
+        if known.is_empty() {
+            surplus::check(&mut payer, &request).await?;
+        }
         // Another member would take it, and then the members would contradict each other.
         let is_other =
             |event: &EventAnswer| Likeness::of(event, &request, payer.wallet.network) == Likeness::Other;

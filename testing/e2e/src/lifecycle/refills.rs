@@ -52,7 +52,7 @@ async fn open(bank: &Bank<'_>) -> Result<(Reserve, String)> {
     shell.edit("git/group.yaml", |spec| spec["reserve"] = reserve.job())?;
     bank.open().await?;
     let flags = "--source reserve --id surplus-first --key firm-refill.key --group firm --timeout 0s";
-    shell.run(&format!("igra pay {} {BY_HAND_KAS} {flags}", reserve.address)).await?;
+    prints(bank, &format!("igra pay {} {BY_HAND_KAS} {flags}", reserve.address), "requested").await?;
     start_job(bank, &reserve).await?;
     prints(bank, "igra status firm", "holds 1").await?;
     Ok((reserve, String::new()))

@@ -50,7 +50,7 @@ pub fn check_amount(surplus: Sompi, balances: &Balances) -> Result<(), String> {
         return Ok(());
     }
     Err("it is larger than the reserve's balance. If the owners have abandoned the reserve, remove it from the policy. \
-         Otherwise send the surplus by hand, with `igra pay --source reserve`".to_owned())
+         Otherwise run `igra pay RESERVE_ADDRESS KAS --source reserve --id surplus-NAME --key refill.key`".to_owned())
 }
 
 /// The id names the reserve, because a successor group inherits the used ids.

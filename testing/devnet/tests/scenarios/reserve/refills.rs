@@ -110,13 +110,23 @@ async fn a_surplus_above_the_reserves_balance_leaves_only_by_hand_even_after_a_r
             assert_eq!(site.balances().await.1, kas(balance));
         }
 
-        let pay = commands(GUIDE, "Fund the reserve")
-            .trim()
-            .replace("igra ", "")
-            .replace("$RESERVE 500000", &format!("{} 3000", site.reserve.address()));
-        for _ in 0..2 {
-            site.igra(&format!("{pay} --policy alpha/policy.yaml --timeout 0s")).await;
+        let pay = commands(GUIDE, "Fund the reserve").trim().replace("igra ", "")
+            + " --policy alpha/policy.yaml --timeout 0s";
+        let pay = pay.replace("$RESERVE", &site.reserve.address()).replace(" 500000", " 3000");
+        for (right, wrong, refusal) in [
+            (" 3000", " 50000", "at most 4900 KAS"),
+            (" 3000", " 4901", "at most 4900 KAS"),
+            (REFILL_KEY, OWNER_KEYS[0], "only the reserve's refill key"),
+            (&site.reserve.address(), &site.recipient, "does not allow payments to"),
+            ("surplus-first", "first", "surplus-"),
+        ] {
+            let error = site.try_igra(&pay.replace(right, wrong)).await.unwrap_err();
+            assert!(error.contains(refusal), "{wrong}: {error}");
         }
+
+        site.igra(&pay).await;
+        site.until(ReserveRule::SOURCE, "surplus-first", is_accepted).await;
+        site.igra(&pay).await;
 
         site.until_balance(TARGET).await;
         site.until(ReserveRule::SOURCE, &site.surplus_id(1), is_accepted).await;

@@ -171,13 +171,20 @@ impl Site {
 
     /// Runs `igra` with the members' URLs and the client's token. Returns what it prints.
     pub async fn igra(&self, arguments: &str) -> String {
+        self.try_igra(arguments).await.expect(arguments)
+    }
+
+    pub async fn try_igra(&self, arguments: &str) -> Result<String, String> {
         let mut igra = self.fleet.igra(&Vec::from_iter(arguments.split(' '))).unwrap();
         for signer in &self.fleet.signers {
             igra.arg("--url").arg(signer.api.url());
         }
         let done = igra.args(["--access", "."]).output().await.unwrap();
-        assert!(done.status.success(), "{arguments}: {done:?}");
-        String::from_utf8(done.stdout).unwrap()
+        if done.status.success() {
+            Ok(String::from_utf8(done.stdout).unwrap())
+        } else {
+            Err(format!("{done:?}"))
+        }
     }
 
     pub async fn json(&self, arguments: &str) -> Value {
