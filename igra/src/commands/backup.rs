@@ -187,8 +187,12 @@ impl BackUp {
             plural(summary.closed, "request that was", "requests that were")
         ));
         let reported = Vec::from_iter(views.iter().filter_map(|view| view.reserve.as_deref()));
-        let needed = members_needed(wallet.threshold(), wallet.quorum()).min(enough);
-        reserves::save(place, &reported, needed).await?;
+        let needed = members_needed(wallet.threshold(), wallet.quorum()).min(signers.len());
+        for address in reserves::save(place, &reported, needed).await? {
+            progress.warn(format!(
+                "skipped the descriptor of {address}, because fewer than {needed} members report that reserve"
+            ));
+        }
         let counts = check_counts(&told, enough, progress);
         // Only then does the new backup have all that the old ones have.
         let replaces_old = counts.is_ok() && earlier.is_some();

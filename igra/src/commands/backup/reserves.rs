@@ -3,17 +3,21 @@
 //! A reserve can hold funds long after the GroupPolicy has dropped it, and its owners' keys cannot spend without the
 //! descriptor. So these files lie beside the numbered backups, and retention never deletes them.
 
+use std::collections::BTreeSet;
+
 use anyhow::Result;
 use igra_api::ReserveStatus;
 
 use crate::backup::{Place, place};
 
 /// Writes each descriptor that is missing or damaged, if `needed` members report it. A dishonest member could otherwise
-/// add a permanent file with each backup.
-pub async fn save(place: &Place, reported: &[&ReserveStatus], needed: usize) -> Result<()> {
+/// add a permanent file with each backup. Returns the addresses of the skipped reserves.
+pub async fn save(place: &Place, reported: &[&ReserveStatus], needed: usize) -> Result<BTreeSet<String>> {
+    let mut skipped = BTreeSet::new();
     let descriptors = Vec::from_iter(reported.iter().filter_map(|status| status.descriptor.known()));
     for reserve in &descriptors {
         if descriptors.iter().filter(|other| *other == reserve).count() < needed {
+            skipped.insert(reserve.address());
             continue;
         }
         // The name is derived from the content, so a member cannot overwrite the descriptor of another reserve.
@@ -24,7 +28,7 @@ pub async fn save(place: &Place, reported: &[&ReserveStatus], needed: usize) -> 
             place.put(&name, &place::file_with(json)?).await?;
         }
     }
-    Ok(())
+    Ok(skipped)
 }
 
 #[cfg(test)]
@@ -64,11 +68,12 @@ mod tests {
         let place = Place::open(folder.path().to_str().unwrap(), "till").unwrap();
         let [real, invented] = reserves();
 
-        save(&place, &[&status(&invented), &status(&real), &status(&real)], 2).await.unwrap();
+        let skipped = save(&place, &[&status(&invented), &status(&real), &status(&real)], 2).await.unwrap();
 
         let files = fs::read_dir(folder.path().join("till/reserves")).unwrap();
         let saved = Vec::from_iter(files.map(|file| fs::read_to_string(file.unwrap().path()).unwrap()));
         assert_eq!(saved, [real.to_json()]);
+        assert_eq!(skipped, [invented.address()].into());
     }
 
     fn reserves() -> [Reserve; 2] {
