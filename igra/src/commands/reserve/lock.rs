@@ -39,7 +39,7 @@ pub struct Lock {
     kaspad: NodeFlags,
     #[command(flatten)]
     fee_rate: FeeRateFlag,
-    /// How long to keep trying
+    /// How long to keep trying, including about five seconds to confirm the lock
     #[arg(long, value_name = "TIME", default_value = "5m")]
     timeout: humantime::Duration,
     /// Lock without asking for confirmation

@@ -35,6 +35,7 @@ several copies. It needs each member's own URL, not a load balancer.
 The reserve is optional and unaudited. See docs/guides/refill-from-a-reserve.md.";
 
 #[derive(Args, Debug)]
+#[command(mut_arg("url", |url| url.help("The API of a member, as https://HOST or NAME=https://HOST:PORT/PREFIX. Repeat it for each member")))]
 pub struct Run {
     /// The refill key, which signs refills and the requests that return a surplus
     #[arg(long, value_name = "FILE")]
