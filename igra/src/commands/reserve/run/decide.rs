@@ -48,9 +48,13 @@ pub enum Decision {
 /// Transfers only if two consecutive rounds agree, because even a needless refill uses up a window.
 ///
 /// A lagging member may report a paid request as waiting, which counts it twice. So the current reports must also justify
-/// the transfer against the previous balance, which the members have caught up with.
+/// the transfer against the previous balance, which the members have caught up with. Such a member also counts
+/// funds as spare that have left since then, and returning them would take those of the held payments.
 pub fn decide(before: &Facts, now: &Facts) -> Decision {
-    wanted(before).and(wanted(now)).and(wanted(&Facts { balance: before.balance, ..*now }))
+    let spare = less(now.spare, less(before.balance, now.balance));
+    wanted(before)
+        .and(wanted(&Facts { spare, ..*now }))
+        .and(wanted(&Facts { balance: before.balance, ..*now }))
 }
 
 fn wanted(facts: &Facts) -> Decision {
@@ -168,6 +172,19 @@ pub mod tests {
     #[test]
     fn members_that_are_always_one_payment_behind_cause_no_refill() {
         assert_eq!(decide(&facts(300, 250), &facts(150, 150)), Rest);
+    }
+
+    #[test]
+    fn a_payment_that_the_members_have_not_seen_does_not_make_held_funds_a_surplus() {
+        let with_5_000_held = |balance| Facts { spare: Sompi(15_000), ..facts(balance, 0) };
+
+        let decisions = [21_000, 20_000, 8_000, 5_600, 2_000]
+            .map(|now| decide(&with_5_000_held(20_000), &with_5_000_held(now)));
+
+        assert_eq!(
+            decisions,
+            [Return(Sompi(14_700)), Return(Sompi(14_700)), Return(Sompi(2_700)), Rest, Rest]
+        );
     }
 
     fn facts(balance: u64, needed: u64) -> Facts {
