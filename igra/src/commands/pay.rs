@@ -94,6 +94,10 @@ impl Pay {
     pub async fn run(self) -> Result<()> {
         let mut payer = self.from.open().await?;
         let timeout: Duration = self.timeout.into();
+        ensure!(
+            !payer.rules.is_for_surplus() || self.file.is_none() && !self.manifest,
+            "the source reserve accepts neither --file nor --manifest: pass ADDRESS and KAS"
+        );
         if let Some(file) = &self.file {
             return lists::pay(payer, file, &self.list, timeout, self.output).await;
         }

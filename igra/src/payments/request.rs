@@ -8,7 +8,7 @@ use igra_api::Open;
 use igra_config::PublicKey;
 use igra_crds::SignerGroup;
 use igra_events::{ApprovalJson, Request, RequestJson, SignedRequest};
-use igra_group::{GroupId, Network, ReserveRule};
+use igra_group::{GroupId, Network};
 use igra_keys::ApproverKey;
 use kube::ResourceExt;
 
@@ -66,7 +66,7 @@ impl Source {
         let me = me.map(|me| me.name.clone()).filter(|me| api.approvers.contains(me));
         if me.is_none() && !api.trust_ingress {
             ensure!(
-                source != ReserveRule::SOURCE || rules.policy.restrictions.reserve.is_none(),
+                !rules.is_for_surplus(),
                 "only the reserve's refill key can sign for the source {source}: pass its file with --key"
             );
             let Some(key) = key else {

@@ -38,6 +38,11 @@ impl Rules {
         self
     }
 
+    /// Whether [`Self::for_source`] has chosen the reserve's source. A policy with a reserve cannot declare that name.
+    pub fn is_for_surplus(&self) -> bool {
+        self.policy.restrictions.reserve.is_some() && self.has_source(ReserveRule::SOURCE)
+    }
+
     /// The sources of requests, by name.
     pub fn sources(&self) -> impl Iterator<Item = (&String, &ApiSource)> {
         self.policy.sources.iter().filter_map(|source| Some((&source.name, source.api()?)))
@@ -61,7 +66,12 @@ impl Rules {
         if (is_reserve || !destinations.anyone)
             && destinations.allow.iter().all(|allowed| allowed != recipient)
         {
-            return Some(format!("the policy does not allow payments to {recipient} (destinations.allow)"));
+            let rule = match (self.is_for_surplus(), is_reserve) {
+                (true, _) => "under the source reserve, which pays only reserve.address",
+                (false, true) => "(destinations.allow): to fund the reserve, pass --source reserve",
+                (false, false) => "(destinations.allow)",
+            };
+            return Some(format!("the policy does not allow payments to {recipient} {rule}"));
         }
         if amount < SMALLEST_PAYMENT {
             return Some(format!(

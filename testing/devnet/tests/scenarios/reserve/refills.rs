@@ -117,14 +117,26 @@ async fn a_surplus_above_the_reserves_balance_leaves_only_by_hand_even_after_a_r
             (" 3000", " 50000", "at most 4900 KAS"),
             (" 3000", " 4901", "at most 4900 KAS"),
             (REFILL_KEY, OWNER_KEYS[0], "only the reserve's refill key"),
-            (&site.reserve.address(), &site.recipient, "does not allow payments to"),
-            ("surplus-first", "first", "surplus-"),
+            (&site.reserve.address(), &site.recipient, "pays only reserve.address"),
+            ("surplus-first", "first", "an --id that starts with surplus-"),
+            (" 3000", " 299", "send at least 300 KAS"),
+            (
+                &format!("{} 3000 --source reserve --id surplus-first", site.reserve.address()),
+                "--file list.csv --source reserve",
+                "neither --file",
+            ),
+            ("--timeout 0s", "--manifest", "--manifest"),
         ] {
             let error = site.try_igra(&pay.replace(right, wrong)).await.unwrap_err();
             assert!(error.contains(refusal), "{wrong}: {error}");
         }
 
+        site.node.leave_transactions_out(true);
         site.igra(&pay).await;
+        site.until(ReserveRule::SOURCE, "surplus-first", |it| it["state"] == "submitted").await;
+        let second = site.try_igra(&pay.replace("surplus-first", "surplus-second")).await.unwrap_err();
+        assert!(second.contains("is waiting, surplus-first"), "{second}");
+        site.node.leave_transactions_out(false);
         site.until(ReserveRule::SOURCE, "surplus-first", is_accepted).await;
         site.igra(&pay).await;
 
