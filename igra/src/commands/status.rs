@@ -202,7 +202,7 @@ fn print_money(Inside { seen, .. }: &Inside) {
         false => println!("money    {balance}, of which {spendable} can be spent now"),
     }
     if let Some(status) = &seen.reserve {
-        reserve::print(status);
+        reserve::print(status, spendable.0);
     }
 }
 
@@ -214,7 +214,7 @@ fn print_holds(seen: &GroupAnswer) {
     if let Some(until) = seen.signed_policy.as_ref().and_then(|policy| policy.delayed_until) {
         let halted = if seen.halt.is_some() { ", and for as long as the halt lasts" } else { "" };
         println!(
-            "delay    the timelock holds back the newest policy's looser rules until {}{halted}",
+            "delay    the timelock holds back the newest policy's looser rules, if any, until {}{halted}",
             time(until.0)
         );
     }

@@ -70,7 +70,7 @@ impl Lock {
         warn(&reserve, &funds, &left);
         ensure!(
             left.transfers.is_empty(),
-            "{UNFINISHED}: {}. Run this command again, with a higher --fee-rate or another --node",
+            "{UNFINISHED}: {}. Run this command again, with a longer --timeout, a higher --fee-rate or another --node",
             race.last_rejection().unwrap_or("the chain did not accept all locks in time")
         );
         ensure!(

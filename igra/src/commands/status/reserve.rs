@@ -6,9 +6,9 @@ use igra_group::Sompi;
 
 use crate::{payments::refills, terminal::time};
 
-pub(super) fn print(reserve: &ReserveStatus) {
+pub(super) fn print(reserve: &ReserveStatus, spendable: Sompi) {
     println!("reserve  {}", visible(&reserve.address));
-    for line in details(reserve) {
+    for line in details(reserve).into_iter().chain(surplus_obstacle(reserve, spendable).map(str::to_owned)) {
         println!("         {}", visible(&line));
     }
 }
@@ -27,11 +27,34 @@ fn details(reserve: &ReserveStatus) -> Vec<String> {
     lines
 }
 
+fn surplus_obstacle(reserve: &ReserveStatus, spendable: Sompi) -> Option<&'static str> {
+    if reserve.least_surplus_sompi.is_none() {
+        return Some(
+            "the policy allows no surplus now: the reserve is in destinations.deny, or is being replaced or removed",
+        );
+    }
+    let spare =
+        spendable.checked_sub(reserve.waiting_sompi.0).filter(|spare| *spare > reserve.high_sompi.0)?;
+    (spare.checked_sub(reserve.target_sompi.0)? > reserve.funds?.balance_sompi.0)
+        .then_some("the job does not return a surplus that is larger than the reserve's balance: see its log")
+}
+
 #[cfg(test)]
 mod tests {
     use serde_json::json;
 
     use super::*;
+
+    #[test]
+    fn a_surplus_that_stays_in_the_group_is_explained() {
+        let obstacle =
+            |changes, kas| surplus_obstacle(&refills::sample(changes), Sompi::from_kas(kas).unwrap());
+
+        assert_eq!(obstacle(json!({}), "1002"), None);
+        assert_eq!(obstacle(json!({"waitingSompi": "100000000"}), "1003"), None);
+        assert!(obstacle(json!({}), "1003").unwrap().contains("larger than the reserve's balance"));
+        assert!(obstacle(json!({"leastSurplusSompi": null}), "2").unwrap().contains("destinations.deny"));
+    }
 
     #[test]
     fn locked_funds_and_old_figures_are_mentioned_only_if_there_are_some() {

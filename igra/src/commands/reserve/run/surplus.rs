@@ -49,8 +49,9 @@ pub fn check_amount(surplus: Sompi, balances: &Balances) -> Result<(), String> {
     if surplus <= balances.reserve {
         return Ok(());
     }
-    Err("it is larger than the reserve's balance. If the owners have abandoned the reserve, remove it from the policy. \
-         Otherwise run `igra pay RESERVE_ADDRESS KAS --source reserve --id surplus-NAME --key refill.key`".to_owned())
+    Err("the surplus is larger than the reserve's balance. If the owners have abandoned the reserve, remove it from the policy. \
+         Otherwise run `igra pay RESERVE_ADDRESS KAS --source reserve --id surplus-NAME --key refill.key`, and leave `target` \
+         and the waiting and held payments in the group".to_owned())
 }
 
 /// The id names the reserve, because a successor group inherits the used ids.
