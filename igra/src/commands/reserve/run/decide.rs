@@ -75,6 +75,11 @@ fn wanted(facts: &Facts) -> Decision {
 }
 
 impl Facts {
+    /// All that the group has beyond `target` and its waiting payments, including funds that it cannot return yet.
+    pub fn excess(&self) -> Sompi {
+        less(self.balance, self.needed.saturating_add(self.marks.target))
+    }
+
     /// What the group lacks to have `target` after its waiting payments, if it would have less than `low`.
     pub fn shortfall(&self) -> Option<Sompi> {
         let Self { marks, balance, needed, .. } = *self;

@@ -135,7 +135,7 @@ impl Job {
             }
             Decision::Return(_) if unused.is_some() => surplus.clone_from(&unused),
             Decision::Return(amount) => {
-                surplus = match surplus::check_amount(amount, &balances) {
+                surplus = match surplus::check_amount(facts.excess(), &balances) {
                     Ok(()) => self.send_back(&mut signers, &reserve, amount).await,
                     Err(cause) => Some(cause),
                 }

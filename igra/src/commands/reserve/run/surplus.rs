@@ -45,8 +45,8 @@ pub fn check_is_in_use(reserve: &Reserve, balances: &Balances) -> Result<(), Str
 
 /// The owners may have taken the funds to the group. A thief's small deposit to the reserve must not bring them back.
 /// The job sends no part of such a surplus, because each part would make room for a larger one.
-pub fn check_amount(surplus: Sompi, balances: &Balances) -> Result<(), String> {
-    if surplus <= balances.reserve {
+pub fn check_amount(excess: Sompi, balances: &Balances) -> Result<(), String> {
+    if excess <= balances.reserve {
         return Ok(());
     }
     Err("the surplus is larger than the reserve's balance. If the owners have abandoned the reserve, remove it from the policy. \

@@ -215,6 +215,23 @@ async fn two_jobs_return_each_surplus_once_beyond_all_limits_and_use_none_of_the
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "takes minutes; cargo xtask test --all runs it"]
+async fn no_part_of_a_surplus_above_the_reserves_balance_leaves_while_the_rest_is_not_spendable_yet() {
+    let mut options = options(kas(1_000));
+    options.reserve.funds = kas(1_000);
+    run(options, async |site| {
+        site.node.fund_many(&site.fleet.address(), kas(1_000), 4).await.unwrap();
+        site.until_balance(kas(5_000)).await;
+
+        site.start_job();
+
+        site.jobs[0].await_metric("trouble{kind=\"surplus\"}", |it| it == 1.0, PATIENCE).await.unwrap();
+        assert_eq!(site.balances().await, (kas(5_000), kas(1_000)));
+    })
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes minutes; cargo xtask test --all runs it"]
 async fn the_funds_of_a_held_payment_are_no_surplus() {
     run(options(kas(5_000)), async |site| {
         site.request("above-the-tier", kas(3_000)).await;
