@@ -187,7 +187,7 @@ impl BackUp {
             plural(summary.closed, "request that was", "requests that were")
         ));
         let reported = Vec::from_iter(views.iter().filter_map(|view| view.reserve.as_deref()));
-        let needed = members_needed(wallet.threshold(), wallet.quorum()).min(signers.len());
+        let needed = members_needed(wallet.threshold(), wallet.quorum()).min(saved.about.members.len());
         for address in reserves::save(place, &reported, needed).await? {
             progress.warn(format!(
                 "skipped the descriptor of {address}, because fewer than {needed} members report that reserve"
