@@ -15,8 +15,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: igra-operator-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: igra-operator-0.3.0
 spec:
   podSelector:
     matchLabels:
@@ -57,8 +57,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: igra-operator-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: igra-operator-0.3.0
 spec:
   maxUnavailable: 1
   unhealthyPodEvictionPolicy: AlwaysAllow
@@ -77,8 +77,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: igra-operator-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: igra-operator-0.3.0
 automountServiceAccountToken: false
 ---
 # Source: igra-operator/templates/crds/grouppolicies.igra.dev.yaml
@@ -4027,8 +4027,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: igra-operator-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: igra-operator-0.3.0
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
 - apiGroups: [igra.dev]
@@ -4044,8 +4044,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: igra-operator-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: igra-operator-0.3.0
 rules:
 - apiGroups: [igra.dev]
   resources: [signergroups]
@@ -4096,8 +4096,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: igra-operator-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: igra-operator-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -4117,8 +4117,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: igra-operator-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: igra-operator-0.3.0
 rules:
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
@@ -4138,8 +4138,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: igra-operator-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: igra-operator-0.3.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -4159,8 +4159,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: igra-operator-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: igra-operator-0.3.0
 spec:
   replicas: 2
   # Operators of two versions must not take turns, because each would restart the signers with its own settings.
@@ -4175,8 +4175,8 @@ spec:
         app.kubernetes.io/instance: igra
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: igra-operator
-        app.kubernetes.io/version: 0.2.0
-        helm.sh/chart: igra-operator-0.2.0
+        app.kubernetes.io/version: 0.3.0
+        helm.sh/chart: igra-operator-0.3.0
     spec:
       serviceAccountName: igra-operator
       automountServiceAccountToken: true
@@ -4186,7 +4186,7 @@ spec:
       - {"labelSelector":{"matchLabels":{"app.kubernetes.io/instance":"igra","app.kubernetes.io/name":"igra-operator"}},"maxSkew":1,"topologyKey":"kubernetes.io/hostname","whenUnsatisfiable":"ScheduleAnyway"}
       containers:
       - name: operator
-        image: "igra.dev/operator:0.2.0"
+        image: "igra.dev/operator:0.3.0"
         imagePullPolicy: Never
         resources:
           limits:
@@ -4199,7 +4199,7 @@ spec:
         - run
         - --refuse-unknown-fields
         - --lease=igra-system/igra-operator
-        - --signer-image=igra.dev/signer:0.2.0
+        - --signer-image=igra.dev/signer:0.3.0
         - --log-format=json
         - --log-level=info
         ports:
@@ -4225,8 +4225,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: igra-operator-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: igra-operator-0.3.0
 spec:
   matchConstraints:
     resourceRules:
@@ -4249,7 +4249,7 @@ spec:
       object.spec.replicas <= 1 && size(variables.pod.containers) == 1 && !has(variables.pod.initContainers)
   - message: the image must be signerImage or one of signerImages in the values of the operator's chart
     expression: >-
-      variables.container.image in ["igra.dev/signer:0.2.0"]
+      variables.container.image in ["igra.dev/signer:0.3.0"]
   - message: hooks and probes may run no other command, and may contact no other host
     expression: >-
       !has(variables.container.lifecycle) && ['startupProbe', 'livenessProbe', 'readinessProbe'].all(p,
@@ -4307,8 +4307,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: igra-operator-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: igra-operator-0.3.0
 spec:
   matchConstraints:
     resourceRules:
@@ -4331,7 +4331,7 @@ spec:
       object.spec.replicas <= 1 && size(variables.pod.containers) == 1 && !has(variables.pod.initContainers)
   - message: the image must be signerImage or one of signerImages in the values of the operator's chart
     expression: >-
-      variables.container.image in ["igra.dev/signer:0.2.0"]
+      variables.container.image in ["igra.dev/signer:0.3.0"]
   - message: hooks and probes may run no other command, and may contact no other host
     expression: >-
       !has(variables.container.lifecycle) && ['startupProbe', 'livenessProbe', 'readinessProbe'].all(p,
@@ -4417,8 +4417,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: igra-operator-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: igra-operator-0.3.0
 spec:
   matchConstraints:
     resourceRules:
@@ -4445,8 +4445,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: igra-operator-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: igra-operator-0.3.0
 spec:
   matchConstraints:
     resourceRules:
@@ -4473,8 +4473,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: igra-operator-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: igra-operator-0.3.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   matchConstraints:
@@ -4497,8 +4497,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: igra-operator-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: igra-operator-0.3.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   # With Fail, no namespace of the cluster could be deleted while the definition of SignerGroup is missing.
@@ -4529,8 +4529,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: igra-operator-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: igra-operator-0.3.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   # This one guards the namespace after its group is deleted.
@@ -4557,8 +4557,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: igra-operator-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: igra-operator-0.3.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   matchConstraints:
@@ -4586,8 +4586,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: igra-operator-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: igra-operator-0.3.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   matchConstraints:
@@ -4614,8 +4614,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: igra-operator-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: igra-operator-0.3.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   matchConstraints:
@@ -4647,8 +4647,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: igra-operator-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: igra-operator-0.3.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   matchConstraints:
@@ -4682,8 +4682,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: igra-operator-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: igra-operator-0.3.0
 spec:
   policyName: signer-pods.igra-operator.igra-system
   validationActions: [Deny]
@@ -4697,8 +4697,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: igra-operator-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: igra-operator-0.3.0
 spec:
   policyName: companion-pods.igra-operator.igra-system
   validationActions: [Deny]
@@ -4712,8 +4712,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: igra-operator-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: igra-operator-0.3.0
 spec:
   policyName: own-objects.igra-operator.igra-system
   validationActions: [Deny]
@@ -4727,8 +4727,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: igra-operator-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: igra-operator-0.3.0
 spec:
   policyName: own-claims.igra-operator.igra-system
   validationActions: [Deny]
@@ -4742,8 +4742,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: igra-operator-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: igra-operator-0.3.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: delete-group.igra-operator.igra-system
@@ -4758,8 +4758,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: igra-operator-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: igra-operator-0.3.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: delete-namespace.igra-operator.igra-system
@@ -4775,8 +4775,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: igra-operator-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: igra-operator-0.3.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: delete-volumes.igra-operator.igra-system
@@ -4792,8 +4792,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: igra-operator-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: igra-operator-0.3.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: delete-keys.igra-operator.igra-system
@@ -4808,8 +4808,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: igra-operator-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: igra-operator-0.3.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: delete-definition.igra-operator.igra-system
@@ -4824,8 +4824,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: igra-operator-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: igra-operator-0.3.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: older-definition.igra-operator.igra-system
@@ -4840,8 +4840,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.2.0
-    helm.sh/chart: igra-operator-0.2.0
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: igra-operator-0.3.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: older-operator.igra-operator.igra-system

@@ -18,7 +18,7 @@ spec:
   containers:
   - name: restore
     # Any image that contains tar. Never pull an image under igra.dev/: the project does not own that domain.
-    image: igra.dev/signer:0.2.0
+    image: igra.dev/signer:0.3.0
     imagePullPolicy: Never
     command: [sleep, 1h]
     securityContext:
