@@ -56,3 +56,31 @@ mod ha_deployment_ba67056f;
 #[path = "../../ba67056f/examples/signer/standalone_service.rs"]
 #[rustfmt::skip]
 mod standalone_service_ba67056f;
+
+#[path = "../../1ba75f5d/examples/core/basic_coordination.rs"]
+#[rustfmt::skip]
+mod basic_coordination_1ba75f5d;
+#[path = "../../1ba75f5d/examples/core/custom_transport.rs"]
+#[rustfmt::skip]
+mod custom_transport_1ba75f5d;
+#[path = "../../1ba75f5d/examples/core/monitoring_integration.rs"]
+#[rustfmt::skip]
+mod monitoring_integration_1ba75f5d;
+#[path = "../../1ba75f5d/examples/core/policy_enforcement.rs"]
+#[rustfmt::skip]
+mod policy_enforcement_1ba75f5d;
+#[path = "../../1ba75f5d/examples/core/storage_migration.rs"]
+#[rustfmt::skip]
+mod storage_migration_1ba75f5d;
+#[path = "../../1ba75f5d/examples/signer/custom_event_source.rs"]
+#[rustfmt::skip]
+mod custom_event_source_1ba75f5d;
+#[path = "../../1ba75f5d/examples/signer/embedded_coordinator.rs"]
+#[rustfmt::skip]
+mod embedded_coordinator_1ba75f5d;
+#[path = "../../1ba75f5d/examples/signer/ha_deployment.rs"]
+#[rustfmt::skip]
+mod ha_deployment_1ba75f5d;
+#[path = "../../1ba75f5d/examples/signer/standalone_service.rs"]
+#[rustfmt::skip]
+mod standalone_service_1ba75f5d;

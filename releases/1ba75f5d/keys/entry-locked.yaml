@@ -1,0 +1,4 @@
+name: locked
+network: simnet
+publicKey: fbe60a1a398f84f717a56e9756b8bdb2f3e32e5c583381ff2e677151b202419d
+transportId: ea1555804649edd9c80fe7879932aa6f9d9ef3c84ea2164cdc5f746358f11186

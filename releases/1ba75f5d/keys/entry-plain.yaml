@@ -1,0 +1,4 @@
+name: plain
+network: simnet
+publicKey: a54dbe0c258f4550eefe94036bc455ac6d25409bef6272c028ce2c4aebc34eca
+transportId: 1c2b04f3fdec4c2463c0f7d914f53eb6d78b37460225a86cf654df94b48c525d

@@ -1,0 +1,40 @@
+# A configuration file for Alertmanager 0.25 or newer. It emails each approver when a payment waits for their approval,
+# and sends all other alerts to the operators. With the Prometheus Operator, apply alertmanager-config.yaml instead.
+#
+# Replace example.org and the SMTP settings. If you already have a configuration, copy the receiver igra-approvers, and
+# put its route before your other routes. See docs/guides/approve-and-veto-payments.md.
+global:
+  smtp_smarthost: smtp.example.org:587
+  smtp_from: igra@example.org
+  smtp_auth_username: igra
+  smtp_auth_password_file: /etc/alertmanager/smtp-password
+
+route:
+  receiver: operators
+  group_by: [alertname, namespace, group]
+  routes:
+  - matchers: [alertname = IgraApprovalRequested]
+    receiver: igra-approvers
+    group_by: [namespace, group, approver]
+    # The longest delays for the first payment and for each further payment, and the time between reminders.
+    group_wait: 5s
+    group_interval: 15s
+    repeat_interval: 4h
+
+receivers:
+- name: operators
+  email_configs:
+  - to: operators@example.org
+
+- name: igra-approvers
+  email_configs:
+  # The label approver is the person's name in the policy.
+  - to: "{{ .GroupLabels.approver }}@example.org"
+    send_resolved: false
+    headers:
+      Subject: "{{ .CommonAnnotations.summary }}"
+    html: ""
+    text: |
+      {{ range .Alerts.Firing }}{{ .Annotations.description }}
+
+      {{ end }}
