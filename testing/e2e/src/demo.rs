@@ -92,8 +92,8 @@ async fn with_owners(stage: &Stage, progress: &Progress) -> Result<()> {
 async fn pay(stage: &Stage, ask: &Ask<'_>) -> Result<((String, String), String)> {
     let mut pay = igra(&stage.environment, GROUP);
     let kas = Sompi(ask.sompi).to_kas();
-    let told =
-        process::output(pay.args(["pay", ask.recipient, &kas, "--id", ask.id, "--output", "json"])).await?;
+    pay.args(["pay", ask.recipient, &kas, "--id", ask.id, "--output", "json"]);
+    let told = stage.with_more_blocks(process::output(&mut pay)).await?;
     let paid: Value = serde_json::from_str(&told)?;
     let text = |field: &str| paid[field].as_str().unwrap_or_default().to_owned();
     let transaction = text("transaction");
@@ -109,7 +109,7 @@ async fn coin(stage: &Stage, transaction: &str) -> Result<((), String)> {
 }
 
 async fn again(stage: &Stage, ask: &Ask<'_>, key: &str) -> Result<((), String)> {
-    Ok(((), crate::scenarios::not_paid_again(stage, ask, key).await?))
+    Ok(((), crate::basics::not_paid_again(stage, ask, key).await?))
 }
 
 async fn refused(stage: &Stage, ask: &Ask<'_>, wanted: StatusCode) -> Result<((), String)> {

@@ -4,6 +4,7 @@
 //! any user: with kubectl, helm and HTTP.
 
 pub mod api;
+mod basics;
 pub mod demo;
 pub mod draining;
 mod editor;

@@ -41,7 +41,7 @@ impl Progress {
                 Ok(value)
             }
             Err(error) => {
-                self.say(format!("✗ {name}"));
+                self.say(format!("✗ {name} ({:.1} s)", began.elapsed().as_secs_f64()));
                 Err(error.context(name.to_owned()))
             }
         }

@@ -1,0 +1,100 @@
+//! Lists every scenario with its suite and what it needs.
+
+use std::pin::Pin;
+
+use anyhow::Result;
+use serde::Serialize;
+
+use crate::{
+    basics, draining, editor, first_hour, hanging, key_holders, leader, lifecycle, mistakes, monitors,
+    moving, owners, people, plain, production, quick_start, recovery, rolling, runbook, sources,
+    stage::Stage, timelock, tls, two_clusters, watching, wrapping,
+};
+
+// Each suite is the step of `cargo xtask test` with the same name.
+pub const PAYMENT: &str = "payment";
+pub const SCENARIOS: &str = "scenarios";
+const LIFECYCLE: &str = "lifecycle";
+const RECOVERY: &str = "recovery";
+const MOVES: &str = "moves";
+const PLATFORM: &str = "platform";
+/// This one is no step. A benchmark runs only if it is named.
+pub const BENCHMARK: &str = "benchmark";
+
+#[derive(Serialize)]
+pub struct Scenario {
+    pub name: &'static str,
+    pub suite: &'static str,
+    pub needs: &'static [Need],
+    #[serde(skip)]
+    pub run: fn(&mut Stage) -> Running<'_>,
+}
+
+type Running<'a> = Pin<Box<dyn Future<Output = Result<String>> + 'a>>;
+
+/// The stage has the first two, and `xtask/src/scenarios.rs` provides the others.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize)]
+pub enum Need {
+    /// The stage's Kaspa node.
+    Node,
+    /// The stage's group, and its Kaspa node.
+    Group,
+    Prometheus,
+    PrometheusOperator,
+    S3,
+    /// The origin chain of `testing/scripts`.
+    Scripts,
+    SecondCluster,
+    Vault,
+}
+
+macro_rules! scenarios {
+    ($($suite:ident, [$($need:ident),*], $name:literal => $run:path;)*) => {
+        &[$(Scenario { name: $name, suite: $suite, needs: &[$(Need::$need),*], run: |stage| Box::pin($run(stage)) }),*]
+    };
+}
+
+/// They run in this order. The heaviest come last, when the stage's group and node no longer take CPU time.
+pub const ALL: &[Scenario] = scenarios! {
+    PAYMENT, [Group], "a new installation is healthy" => basics::a_new_installation_is_healthy;
+    PAYMENT, [Group], "an event is paid and its coin found" => basics::an_event_is_paid;
+    SCENARIOS, [Node], "the quick start with manifests" => quick_start::leads_to_a_payment;
+    SCENARIOS, [Node], "a first hour with igra" => first_hour::from_nothing_to_payouts;
+    SCENARIOS, [Node], "a kaspawallet pays under each sample policy" => sources::each_sample_pays;
+    RECOVERY, [Node], "a list of 10 000 payments" => sources::a_long_list_arrives;
+    PLATFORM, [Node], "a group with owners follows no editor" => owners::an_editor_moves_nothing;
+    PLATFORM, [Group], "an editor tries everything against owners" => editor::tries_everything;
+    RECOVERY, [Node, S3], "a lost group is recovered" => recovery::a_lost_group_comes_back;
+    MOVES, [Node], "a member is replaced while a list is paid" => moving::a_member_is_replaced;
+    MOVES, [Node], "a group with owners moves and comes back" => moving::owners_move_and_recover;
+    RECOVERY, [Node], "a recovery keeps the owners' timelock" => timelock::survives_a_recovery;
+    RECOVERY, [Node, S3], "plain manifests and a locked bucket" => plain::comes_back_from_a_locked_bucket;
+    PLATFORM, [Node], "three key holders share a cluster" => key_holders::each_keeps_one_key;
+    BENCHMARK, [Node, S3], "a million payments are saved and given back" => recovery::a_million_payments_stream;
+    SCENARIOS, [Group], "bad requests are refused" => basics::bad_requests_are_refused;
+    SCENARIOS, [Group, Prometheus], "Prometheus finds the signers" => watching::signers_are_scraped;
+    PLATFORM, [Group, PrometheusOperator], "the Prometheus operator accepts the monitors" => monitors::every_pod_is_scraped_once;
+    SCENARIOS, [Group], "people: a colleague gets in and out" => people::a_colleague_gets_in_and_out;
+    SCENARIOS, [Group], "people: an administrator cancels and resumes" => people::an_administrator_cancels_and_resumes;
+    PLATFORM, [Node], "signers run under a user that the platform assigns" => basics::any_user_will_do;
+    PLATFORM, [Node], "TLS is switched on and renewed" => tls::is_switched_on_and_renewed;
+    SCENARIOS, [Group], "the orders in the docs" => runbook::orders_work;
+    SCENARIOS, [Group], "a signer killed before it answers" => basics::a_signer_killed_before_it_answers;
+    SCENARIOS, [Group], "a wrong key in a Secret" => basics::a_wrong_key_shows_in_the_status;
+    SCENARIOS, [Group], "an invalid group" => basics::an_invalid_group_is_refused;
+    SCENARIOS, [Group], "a namespace deleted by mistake" => mistakes::deleted_namespace;
+    SCENARIOS, [Group], "a volume that cannot grow" => mistakes::volume_too_large;
+    SCENARIOS, [Group], "the operator's token in wrong hands" => mistakes::leaked_token;
+    SCENARIOS, [Group], "a standby replaces the leader" => leader::a_standby_takes_over;
+    SCENARIOS, [Group], "an outage of the Kaspa node" => basics::an_outage_restarts_nothing;
+    PLATFORM, [Group], "the runbook says why a payment hangs" => hanging::the_runbook_says_why;
+    PLATFORM, [Group], "new settings reach one member after another" => rolling::settings_arrive_one_by_one;
+    LIFECYCLE, [Group, Vault], "a paying group is wrapped by Vault" => wrapping::a_paying_group_is_wrapped;
+    PLATFORM, [Group], "a node is drained" => draining::both_groups_let_it_end;
+    PLATFORM, [Node, SecondCluster], "members in two clusters pay together" => two_clusters::pay_together;
+    SCENARIOS, [Group], "a member restored by the runbook" => runbook::a_member_is_restored;
+    SCENARIOS, [Group], "a group without a policy is suspended" => basics::a_group_without_policy_stops;
+    LIFECYCLE, [Node, S3, Vault, Scripts], "the production sample runs its companions" => production::runs_its_companions;
+    LIFECYCLE, [S3, Vault], "the lifecycle of a production group" => lifecycle::a_group_lives_through_everything;
+    MOVES, [S3], "a reserve refills through a recovery and a move" => lifecycle::refills::continue_through_everything;
+};
