@@ -9,12 +9,14 @@
 ARG BINARIES
 ARG PROGRAMS="igra-operator igra-signer igra"
 
-FROM docker.io/library/rust:1.95-bookworm AS builder
+FROM docker.io/library/rust:1.95-bookworm AS sources
 RUN apt-get update \
  && apt-get install --yes --no-install-recommends libclang-14-dev libprotobuf-dev protobuf-compiler \
  && rm -rf /var/lib/apt/lists/*
 WORKDIR /source
 COPY . .
+
+FROM sources AS builder
 # For --version. The build context has no git.
 ARG IGRA_COMMIT
 ARG PROGRAMS

@@ -1,5 +1,5 @@
-# Runs the checks for every change. For a tag, it also runs the long ones, makes the packages, installs Igra from them,
-# and publishes them.
+# Runs the gate for every change, and the long suites weekly and for a tag. For a tag, it then makes the packages,
+# installs Igra from them, and publishes them.
 name: CI
 
 on:
@@ -7,6 +7,9 @@ on:
     branches: [main]
     tags: ["v*"]
   pull_request:
+  schedule:
+  - cron: "17 2 * * 0"
+  workflow_dispatch:
 
 permissions:
   contents: read
@@ -14,31 +17,49 @@ permissions:
 env:
   # Outside of the container's own file system, because the cluster's containers need an overlay of their own.
   IGRA_CACHE: /cache
+  # Each job builds once, and a runner has little disk space.
+  CARGO_INCREMENTAL: "0"
 
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 180
+    timeout-minutes: 360
     container:
       image: docker.io/library/rust:1.95-bookworm
       # The scenarios make a network namespace and control groups.
       options: --privileged --cgroupns=host --volume /mnt/igra:/cache
     steps:
     - uses: actions/checkout@v5
-      # The long checks compare the Rust API with that of the last release.
-      with: {persist-credentials: false, fetch-depth: 0}
+      with: {persist-credentials: false}
     - uses: mamba-org/setup-micromamba@v2
     - run: git config --global --add safe.directory "$PWD"
     - run: .ci/run
-      if: github.ref_type != 'tag'
-    - run: cargo xtask test --all
-      if: github.ref_type == 'tag'
+
+  suite:
+    if: github.ref_type == 'tag' || github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    strategy:
+      fail-fast: false
+      matrix:
+        # The last two share a job, so that the Dockerfile links the RocksDB that its own builder has compiled.
+        suite: [companions, long-tests, lifecycle, recovery, moves, platform, semver, macos, packages, "rocksdb,dockerfile"]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 360
+    container:
+      image: docker.io/library/rust:1.95-bookworm
+      options: --privileged --cgroupns=host --volume /mnt/igra:/cache
+    steps:
+    - uses: actions/checkout@v5
+      # The suite semver needs the commits of the releases.
+      with: {persist-credentials: false, fetch-depth: 0}
+    - uses: mamba-org/setup-micromamba@v2
+    - run: git config --global --add safe.directory '*'
+    - run: cargo xtask test --ci --only ${{ matrix.suite }}
 
   release:
-    if: github.ref_type == 'tag'
-    needs: test
+    if: github.ref_type == 'tag' && github.event_name == 'push'
+    needs: [test, suite]
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 360
     permissions:
       contents: write
       packages: write

@@ -35,7 +35,7 @@ fn a_key_file_that_is_passed_as_the_vault_file_is_not_quoted() {
 }
 
 #[tokio::test]
-#[ignore = "needs Vault"]
+#[ignore = "needs Vault; cargo xtask test --only long-tests"]
 async fn with_the_printed_setup_only_the_member_itself_unwraps_its_pinned_keys() {
     let (vault, laptop) = (Vault::start().unwrap(), Laptop::new());
     laptop.set_up(&vault);
@@ -64,7 +64,7 @@ async fn with_the_printed_setup_only_the_member_itself_unwraps_its_pinned_keys()
 }
 
 #[test]
-#[ignore = "needs Vault"]
+#[ignore = "needs Vault; cargo xtask test --only long-tests"]
 fn no_secret_is_printed_if_vault_does_not_wrap() {
     let (vault, laptop) = (Vault::start().unwrap(), Laptop::new());
     laptop.set_up(&vault);

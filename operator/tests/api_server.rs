@@ -1,6 +1,5 @@
 //! Tests the operator and its custom resources against a real API server. All cases share one server, so this program
-//! has its own main function. As with other tests, an argument chooses the cases whose name has it, and `--skip`
-//! leaves them out.
+//! has its own main function. It takes the usual arguments of a test program.
 
 mod cases;
 mod proxy;
@@ -10,9 +9,35 @@ mod server;
 use std::{env, process::ExitCode, time::Instant};
 
 use anyhow::Result;
+use clap::Parser;
+
+#[derive(Parser)]
+#[command(args_override_self = true)]
+struct Arguments {
+    filters: Vec<String>,
+    #[arg(long)]
+    skip: Vec<String>,
+    #[arg(long)]
+    exact: bool,
+    #[arg(long)]
+    list: bool,
+    /// No case is ignored, so this selects none.
+    #[arg(long)]
+    ignored: bool,
+    /// Has no effect.
+    #[arg(long = "include-ignored", short = 'q', aliases = ["nocapture", "no-capture", "show-output", "quiet"])]
+    _flag: bool,
+    /// Has no effect.
+    #[arg(long = "test-threads", aliases = ["format", "color"])]
+    _option: Option<String>,
+}
 
 fn main() -> ExitCode {
-    if env::args().any(|argument| argument == "--list") {
+    let arguments = Arguments::parse();
+    let named = cases::all().into_iter().map(|(name, case)| (format!("api_server::{name}"), case));
+    let chosen = Vec::from_iter(named.filter(|(name, _)| arguments.select(name)));
+    if arguments.list || chosen.is_empty() {
+        chosen.iter().for_each(|(name, _)| println!("{name}: test"));
         return ExitCode::SUCCESS;
     }
     if env::var_os("IGRA_WITHOUT_CLUSTER").is_some_and(|value| value == "1") {
@@ -20,7 +45,7 @@ fn main() -> ExitCode {
         return ExitCode::SUCCESS;
     }
     let runtime = tokio::runtime::Runtime::new().expect("the tests need a runtime");
-    match runtime.block_on(all()) {
+    match runtime.block_on(run(chosen)) {
         Ok(true) => ExitCode::SUCCESS,
         Ok(false) => ExitCode::FAILURE,
         Err(error) => {
@@ -30,13 +55,7 @@ fn main() -> ExitCode {
     }
 }
 
-async fn all() -> Result<bool> {
-    // By this prefix `cargo xtask test` leaves the cases to a step of their own.
-    let named = cases::all().into_iter().map(|(name, case)| (format!("api_server::{name}"), case));
-    let chosen = Vec::from_iter(named.filter(|(name, _)| is_chosen(name)));
-    if chosen.is_empty() {
-        return Ok(true);
-    }
+async fn run(chosen: Vec<(String, cases::Case)>) -> Result<bool> {
     let server = server::Server::start(&server::programs()?).await?;
     let stage = cases::Stage::prepare(server).await?;
     let (mut passed, mut failed) = (0, 0);
@@ -58,14 +77,10 @@ async fn all() -> Result<bool> {
     Ok(failed == 0)
 }
 
-fn is_chosen(name: &str) -> bool {
-    let (mut arguments, mut filters) = (env::args().skip(1), Vec::new());
-    while let Some(argument) = arguments.next() {
-        match argument.as_str() {
-            "--skip" if arguments.next().is_some_and(|part| name.contains(&part)) => return false,
-            option if option.starts_with('-') => {}
-            _ => filters.push(argument),
-        }
+impl Arguments {
+    fn select(&self, name: &str) -> bool {
+        let matches = |filter: &String| if self.exact { name == filter } else { name.contains(filter) };
+        let is_named = self.filters.is_empty() || self.filters.iter().any(matches);
+        is_named && !self.ignored && !self.skip.iter().any(matches)
     }
-    filters.is_empty() || filters.iter().any(|filter| name.contains(filter))
 }

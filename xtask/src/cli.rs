@@ -7,6 +7,7 @@ use clap::{Args, Parser, Subcommand};
 
 use crate::{
     checks::Test,
+    clones,
     cluster::{self, Cluster},
     coverage::Coverage,
     demo::Demo,
@@ -59,7 +60,7 @@ enum Task {
     },
     /// Run cargo with the build folder and the libraries of the other commands, so that nothing is compiled twice.
     Cargo {
-        /// For example: test --workspace --test devnet lists::
+        /// For example: test --workspace --test scenarios lists::
         #[arg(required = true, trailing_var_arg = true, allow_hyphen_values = true)]
         arguments: Vec<String>,
     },
@@ -148,6 +149,7 @@ impl Cli {
     /// The command failed.
     pub fn run(self) -> Result<()> {
         let places = Places::find()?;
+        let _reserved = self.task.uses_build().then(|| clones::reserve_build(&places)).transpose()?;
         match self.task {
             Task::Setup { without_cluster } => set_up(&places, without_cluster),
             Task::Demo(demo) => demo.run(&places),
@@ -162,6 +164,17 @@ impl Cli {
             Task::Gen { check } => generate_files(&places, check),
             Task::Cargo { arguments } => run_cargo(&places, &arguments),
             Task::Cluster(task) => task.run(&places),
+        }
+    }
+}
+
+impl Task {
+    fn uses_build(&self) -> bool {
+        match self {
+            Task::Setup { .. } => false,
+            Task::Demo(demo) => !demo.down,
+            Task::Cluster(task) => matches!(task, ClusterTask::Load { .. }),
+            _ => true,
         }
     }
 }
@@ -196,14 +209,11 @@ fn set_up(places: &Places, without_cluster: bool) -> Result<()> {
 }
 
 fn play(places: &Places, e2e: &E2e) -> Result<()> {
-    let usual = setup::setup(places, Scope::Cluster)?;
+    setup::provide_packages(places, Scope::Cluster)?;
+    let usual = setup::provide_kubernetes(places, Scope::Cluster)?;
     let tools =
         e2e.kubernetes.map_or(Ok(usual), |version| setup::provide_kubernetes_version(places, version))?;
-    workspace::build(
-        places,
-        &["igra", "igra-devnet", "igra-e2e", "igra-operator", "igra-signer"],
-        workspace::first_build(places),
-    )?;
+    workspace::build(places, &scenarios::PROGRAMS)?;
     match &e2e.packages {
         Some(packages) => first_day::run(places, &tools, packages),
         None => scenarios::run_on_new_cluster(places, &tools, e2e),
@@ -212,7 +222,7 @@ fn play(places: &Places, e2e: &E2e) -> Result<()> {
 
 fn simulate(places: &Places, sim: &Sim) -> Result<()> {
     setup::provide_packages(places, Scope::Build)?;
-    workspace::build(places, &["igra-sim"], "6 minutes")?;
+    workspace::build(places, &["igra-sim"])?;
     let mut program = command(workspace::built(places, "igra-sim")?, &["--seeds", &sim.seeds.to_string()]);
     if let Some(seed) = sim.seed {
         program.args(["--seed", &seed.to_string()]);
@@ -226,7 +236,7 @@ fn simulate(places: &Places, sim: &Sim) -> Result<()> {
 
 fn search(places: &Places, prove: &Prove) -> Result<()> {
     setup::provide_packages(places, Scope::Build)?;
-    workspace::build(places, &["igra-prove"], "6 minutes")?;
+    workspace::build(places, &["igra-prove"])?;
     streamed(command(workspace::built(places, "igra-prove")?, &[]).args(&prove.arguments))
 }
 
@@ -263,7 +273,7 @@ fn measure(places: &Places, bench: &Bench) -> Result<()> {
 
 fn generate_files(places: &Places, check: bool) -> Result<()> {
     setup::provide_packages(places, Scope::Build)?;
-    workspace::build(places, &["igra-operator", "igra-signer"], workspace::first_build(places))?;
+    workspace::build(places, &["igra-operator", "igra-signer"])?;
     let tools = setup::provide_kubernetes(places, Scope::Build)?;
     generate::run(places, &tools, check)
 }

@@ -45,9 +45,10 @@ impl Coverage {
             llvm_cov
         };
         let mut tests = llvm_cov(&["--no-report", "--locked", "--no-fail-fast"]);
+        // By default, cargo would run only the quick tier.
         match &self.package {
-            Some(package) => tests.args(["--package", package]),
-            None => tests.arg("--workspace"),
+            Some(package) => tests.args(["--package", package]).args(all_tests_of(places, package)?),
+            None => tests.args(["--workspace", "--lib", "--bins", "--test=*"]),
         };
         // Examples are not built here, so the tests that run them are left out.
         tests.args(["--", "--skip", "prints_what_its_head_says"]);
@@ -60,4 +61,14 @@ impl Coverage {
         say(format!("line by line: {}", pages.join("html/index.html").display()));
         Ok(())
     }
+}
+
+/// Cargo refuses `--lib` and `--test=*` for a package without such a target.
+fn all_tests_of(places: &Places, package: &str) -> Result<Vec<&'static str>> {
+    let targets = workspace::targets(places)?;
+    let folder = targets.iter().find(|target| target.name.replace('_', "-") == package).map(|it| &it.package);
+    let has =
+        |kind: &str| targets.iter().any(|target| Some(&target.package) == folder && target.kind == kind);
+    let flags = [("lib", "--lib"), ("bin", "--bins"), ("test", "--test=*")];
+    Ok(flags.into_iter().filter(|(kind, _)| has(kind)).map(|(_, flag)| flag).collect())
 }

@@ -9,10 +9,10 @@ use anyhow::{Context, Result, bail};
 use clap::{Args, ValueEnum};
 
 use crate::{
-    cluster::{self, Cluster},
+    cluster,
     package::images::{self, Images},
     places::{self, Places},
-    programs::{command, logged, on_path, output, streamed},
+    programs::{both, command, logged, on_path, output, streamed, succeeds},
     progress::say,
     scenarios::{self, Stage},
     setup::{self, Scope, Tools},
@@ -38,7 +38,7 @@ pub struct Demo {
     keep: bool,
     /// Only stop a demo that was started with --keep.
     #[arg(long, conflicts_with = "keep")]
-    down: bool,
+    pub down: bool,
     /// The operator's image, in a registry from which your cluster can pull it (--cluster current).
     #[arg(long, required_if_eq("cluster", "current"))]
     operator_image: Option<String>,
@@ -91,22 +91,32 @@ impl Demo {
     fn without_cluster(&self, places: &Places) -> Result<()> {
         setup::provide_packages(places, Scope::Build)?;
         let programs = [&PAYMENT[..], if self.keep { &["igra"] } else { &[] }].concat();
-        workspace::build(places, &programs, workspace::first_build(places))?;
+        workspace::build(places, &programs)?;
         pay_without_cluster(places, self.keep)
     }
 
     fn on_our_own(&self, places: &Places) -> Result<()> {
-        setup::provide_packages(places, Scope::Cluster)?;
-        workspace::build(places, &PAYMENT, workspace::first_build(places))?;
-        if !setup::has_kubernetes(places) {
-            // At the first start, show a payment as early as possible, because the cluster needs some minutes more.
-            pay_without_cluster(places, false)?;
-            say("this payment was made without a cluster; next, the demo runs on a cluster");
-        }
-        workspace::build(places, &CLUSTER, "1 minute")?;
-        let tools = setup::provide_kubernetes(places, Scope::Cluster)?;
-        let images = images::make(places)?;
-        let mut cluster = Cluster::up(places, &tools, RUN)?;
+        let is_first = !setup::has_kubernetes(places);
+        // The build downloads what is still missing, and reports any error.
+        let fetch = || {
+            is_first && succeeds(&mut workspace::cargo(places, &["fetch", "--locked", "--target=host-tuple"]))
+        };
+        both(|| setup::provide_packages(places, Scope::Cluster), fetch).0?;
+        workspace::build(places, &PAYMENT)?;
+        // The first payment waits for nothing that only the cluster needs.
+        let (tools, built) = both(
+            || {
+                if is_first {
+                    pay_without_cluster(places, false)?;
+                    say("this payment was made without a cluster; next, the demo runs on a cluster");
+                }
+                setup::provide_base_image(places)?;
+                setup::provide_kubernetes(places, Scope::Cluster)
+            },
+            || workspace::build(places, &CLUSTER),
+        );
+        let tools = built.and(tools)?;
+        let (mut cluster, images) = scenarios::cluster_and_images(places, &tools, RUN)?;
         let stage = Stage::on(&cluster, &images)?;
         say("images loaded");
         let done = scenarios::run_on(places, &tools, &cluster, &stage, &self.arguments());
@@ -121,11 +131,7 @@ impl Demo {
     fn on_the_current(&self, places: &Places) -> Result<()> {
         let (tools, kubeconfig) = (Tools::installed()?, current_kubeconfig()?);
         setup::provide_packages(places, Scope::Build)?;
-        workspace::build(
-            places,
-            &[&PAYMENT[..], &["igra", "igra-e2e"]].concat(),
-            workspace::first_build(places),
-        )?;
+        workspace::build(places, &[&PAYMENT[..], &["igra", "igra-e2e"]].concat())?;
         let stage = Stage {
             kubeconfig,
             operator_image: self.operator_image.clone().context("--operator-image is required")?,
@@ -153,7 +159,7 @@ impl Demo {
         images::check_libc()?;
         let tools = Tools::installed()?;
         setup::provide_packages(places, Scope::Images)?;
-        workspace::build(places, &[&PAYMENT[..], &CLUSTER].concat(), workspace::first_build(places))?;
+        workspace::build(places, &[&PAYMENT[..], &CLUSTER].concat())?;
         let images = images::make(places)?;
         let kind = KindCluster::up(places, self.keep)?;
         kind.load(&images)?;

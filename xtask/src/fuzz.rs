@@ -75,7 +75,7 @@ fn folders(folder: &Path) -> Result<Vec<String>> {
 /// The target folder of the fuzz build. It is a separate one, because all crates are compiled again with counters at
 /// every branch.
 fn built(places: &Places) -> PathBuf {
-    places.cache.join("fuzz/target")
+    places.target.join("fuzz")
 }
 
 fn build(places: &Places, cargo_fuzz: &Path) -> Result<()> {

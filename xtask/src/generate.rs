@@ -51,7 +51,7 @@ pub fn run(places: &Places, tools: &Tools, check: bool) -> Result<()> {
 
 /// The custom resource definitions, as plain files, as templates of the chart, and as a page of the manual.
 fn custom_resources(places: &Places) -> Result<Vec<Generated>> {
-    let scratch = places.scratch("generated")?;
+    let scratch = places.own_scratch("generated")?;
     let (plain, chart) = (scratch.join("plain"), scratch.join("chart"));
     let mut operator = command(workspace::built(places, "igra-operator")?, &["crds"]);
     output(operator.arg("--out").arg(&plain).arg("--chart").arg(&chart))?;

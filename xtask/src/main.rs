@@ -3,6 +3,7 @@
 
 mod checks;
 mod cli;
+mod clones;
 mod cluster;
 mod coverage;
 mod demo;

@@ -50,9 +50,9 @@ struct Source {
 }
 
 impl Package {
-    /// Development packages in the cache.
+    /// Development packages in the build directory.
     pub fn trial(places: &Places) -> Package {
-        Package { out: places.cache.join("packages"), registry: NO_REGISTRY.to_owned(), debug: true }
+        Package { out: places.target.join("packages"), registry: NO_REGISTRY.to_owned(), debug: true }
     }
 
     pub fn run(&self, places: &Places) -> Result<()> {
@@ -62,7 +62,7 @@ impl Package {
         setup::provide_packages(places, Scope::Images)?;
         let tools = setup::provide_kubernetes(places, Scope::Build)?;
         let source = Source::of(places)?;
-        let files = places.scratch("package")?;
+        let files = places.own_scratch("package")?;
         clients::pack(places, &source.time, &files)?;
         let programs = self.compile(places, &source)?;
         for program in PROGRAMS {
@@ -84,12 +84,12 @@ impl Package {
     /// Returns a folder with the programs and the licence.
     fn compile(&self, places: &Places, source: &Source) -> Result<PathBuf> {
         let built = if self.debug {
-            workspace::build(places, &PROGRAMS, workspace::first_build(places))?;
+            workspace::build(places, &PROGRAMS)?;
             places.target.join("debug")
         } else {
             compile_release(places, source)?
         };
-        let folder = places.scratch("package-programs")?;
+        let folder = places.own_scratch("package-programs")?;
         for program in PROGRAMS {
             images::strip(&built.join(program), &folder.join(program))?;
         }
@@ -98,7 +98,7 @@ impl Package {
     }
 
     fn pack_chart(&self, places: &Places, tools: &Tools, files: &Path) -> Result<()> {
-        let chart = places.scratch("package-chart")?.join("igra-operator");
+        let chart = places.own_scratch("package-chart")?.join("igra-operator");
         output(command("cp", &["-R"]).arg(places.root.join("charts/igra-operator")).arg(&chart))?;
         let values = chart.join("values.yaml");
         let named =
@@ -156,12 +156,7 @@ fn compile_release(places: &Places, source: &Source) -> Result<PathBuf> {
     build.env("CARGO_TARGET_DIR", &target).env("IGRA_COMMIT", &source.commit);
     build.env("CARGO_ENCODED_RUSTFLAGS", flags("--remap-path-prefix", "\x1f"));
     build.envs(["CFLAGS", "CXXFLAGS"].map(|name| (name, flags("-ffile-prefix-map", " "))));
-    workspace::counted(
-        &mut build,
-        &places.logs()?.join("package.log"),
-        "release build",
-        Some("30 minutes at first"),
-    )?;
+    workspace::counted(&mut build, &places.logs()?.join("package.log"), "release build")?;
     Ok(target.join("release"))
 }
 

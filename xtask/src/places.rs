@@ -74,7 +74,29 @@ impl Places {
         remove(&folder)?;
         made(folder)
     }
+
+    /// An empty folder for files that are made from this clone. It is in the build directory, which only one clone uses
+    /// at a time.
+    pub fn own_scratch(&self, name: &str) -> Result<PathBuf> {
+        let folder = self.target.join("scratch").join(name);
+        remove(&folder)?;
+        made(folder)
+    }
+
+    /// A clone of a small crate. All clones in one folder share their cache.
+    #[cfg(test)]
+    pub fn sample(folder: &Path, name: &str, files: &[(&str, &str)]) -> Places {
+        let root = folder.join(name);
+        for (file, text) in [&[("Cargo.toml", SAMPLE_MANIFEST)], files].concat() {
+            made(root.join(file).parent().unwrap().to_owned()).unwrap();
+            write(&root.join(file), text).unwrap();
+        }
+        Places { root, cache: folder.join("cache"), target: folder.join("target") }
+    }
 }
+
+#[cfg(test)]
+pub const SAMPLE_MANIFEST: &str = "[workspace]\n[package]\nname = 'sample'\nedition = '2024'\n";
 
 /// Creates a folder and its parents.
 pub fn made(folder: PathBuf) -> Result<PathBuf> {
@@ -150,11 +172,21 @@ fn sign(mut lock: File, file: &Path) -> Result<File> {
     Ok(lock)
 }
 
+/// Whether an attempt to take a lock has succeeded. It is no error if another process has the lock.
+pub fn is_taken(attempt: Result<(), TryLockError>, file: &Path) -> Result<bool> {
+    match attempt {
+        Ok(()) => Ok(true),
+        Err(TryLockError::WouldBlock) => Ok(false),
+        Err(TryLockError::Error(error)) => Err(could_not_lock(file, error)),
+    }
+}
+
 fn could_not_lock(file: &Path, error: std::io::Error) -> anyhow::Error {
     anyhow::Error::new(error).context(format!("could not lock {}", file.display()))
 }
 
-fn open_lock(file: &Path) -> Result<File> {
+/// Opens a lock file without taking it.
+pub fn open_lock(file: &Path) -> Result<File> {
     if let Some(folder) = file.parent() {
         made(folder.to_path_buf())?;
     }

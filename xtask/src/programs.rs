@@ -18,6 +18,7 @@ use crate::{
     progress::{
         Standing,
         counted::{Counted, Far, without_bars},
+        estimate::Estimate,
         shown,
     },
     signals::{self, Signal},
@@ -25,6 +26,9 @@ use crate::{
 
 /// How long an interrupted program may take to end before it is killed.
 const GRACE: Duration = Duration::from_secs(30);
+
+/// A test program may get the names of hundreds of tests.
+const MAX_SHOWN_WORDS: usize = 24;
 
 /// The error of a function that was waiting when Ctrl-C was pressed.
 #[derive(Debug)]
@@ -95,11 +99,17 @@ pub fn watched(command: &mut Command, log: &Path, long: &Long) -> Result<()> {
     let mut written = File::open(log).with_context(|| format!("could not open {}", log.display()))?;
     command.stdout(file.try_clone()?).stderr(file);
     let (mut far, mut standing) = (Far::new(long.counted), Standing::begin());
+    let mut estimate = Estimate::default();
     let status = wait(command, |elapsed| {
+        far.read(&new_text(&mut written));
+        let minutes_left = far.crates_left().and_then(|left| {
+            estimate.note(elapsed, left);
+            estimate.minutes_left()
+        });
         standing.say(|| {
-            far.read(&new_text(&mut written));
-            let usual = long.usual.map(|usual| format!(", usually {usual}")).unwrap_or_default();
-            format!("{} ({}{usual}): {}", long.name, shown(elapsed), far.shown())
+            let left = minutes_left.map(|minutes| format!(", about {minutes} min left"));
+            let outlook = left.or(long.usual.map(|usual| format!(", usually {usual}"))).unwrap_or_default();
+            format!("{} ({}{outlook}): {}", long.name, shown(elapsed), far.shown())
         });
     })?;
     drop(standing);
@@ -129,6 +139,14 @@ pub fn streamed_noting(command: &mut Command, note: impl FnOnce(u32) -> Result<(
         bail!("{}: {status}", shown_command(command));
     }
     Ok(())
+}
+
+/// Runs two functions at the same time, and waits for both.
+pub fn both<A, B: Send>(first: impl FnOnce() -> A, second: impl FnOnce() -> B + Send) -> (A, B) {
+    std::thread::scope(|scope| {
+        let second = scope.spawn(second);
+        (first(), second.join().unwrap_or_else(|panic| std::panic::resume_unwind(panic)))
+    })
 }
 
 /// Sleeps between two attempts. Fails if Ctrl-C was pressed.
@@ -167,7 +185,11 @@ pub fn text_of(log: &Path) -> String {
 /// The command line as text.
 pub fn shown_command(command: &Command) -> String {
     let words = std::iter::once(command.get_program()).chain(command.get_args());
-    words.map(|word| word.to_string_lossy()).collect::<Vec<_>>().join(" ")
+    let mut words = Vec::from_iter(words.map(|word| word.to_string_lossy()));
+    if words.len() > MAX_SHOWN_WORDS {
+        words.splice(MAX_SHOWN_WORDS.., ["…".into()]);
+    }
+    words.join(" ")
 }
 
 fn wait(command: &mut Command, tick: impl FnMut(Duration)) -> Result<ExitStatus> {

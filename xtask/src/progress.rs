@@ -1,6 +1,7 @@
 //! Prints the progress of xtask. Each line starts with the time since the start.
 
 pub mod counted;
+pub mod estimate;
 
 use std::{
     fmt::Display,
@@ -20,6 +21,10 @@ pub fn start() {
 
 /// Prints one line with the seconds since the start.
 pub fn say(text: impl Display) {
+    if cfg!(test) {
+        // Only this macro's output is hidden for a test that passes.
+        return println!("{text}");
+    }
     let elapsed = START.get_or_init(Instant::now).elapsed().as_secs_f32();
     // Another step may have left its standing line there.
     let erase = if std::io::stdout().is_terminal() { ERASE_LINE } else { "" };

@@ -5,12 +5,13 @@ use std::{fs, path::PathBuf, process::Command};
 
 use anyhow::{Result, bail};
 use clap::Args;
+use serde_json::Value;
 
 use crate::{
     cluster::Cluster,
     package::images::{self, Images},
     places::{self, Places},
-    programs::{Interrupted, command, streamed, streamed_noting},
+    programs::{Interrupted, both, command, output, streamed, streamed_noting},
     progress::say,
     released::{self, Earlier},
     setup::{self, Kubernetes, Tools},
@@ -20,29 +21,8 @@ use crate::{
 /// Another name of the signer's image, so that a scenario can change a group's image.
 const NEXT_SIGNER: &str = "igra.dev/signer:next";
 
-/// The name of the scenario in `testing/e2e/src/scenarios.rs` that needs a second cluster.
-const TWO_CLUSTERS: &str = "members in two clusters pay together";
-
-/// The name of the one that needs the Prometheus operator.
-const MONITORS: &str = "the Prometheus operator accepts the monitors";
-
-/// The name of the one that needs the origin chain of `testing/scripts`.
-const COMPANIONS: &str = "the production sample runs its companions";
-
-const LIFECYCLE: &str = "the lifecycle of a production group";
-
-/// The names of those that need Vault.
-const WITH_VAULT: [&str; 3] = [LIFECYCLE, COMPANIONS, "a paying group is wrapped by Vault"];
-
-/// The names of those that need an S3 server.
-const WITH_S3: [&str; 6] = [
-    LIFECYCLE,
-    COMPANIONS,
-    "a lost group is recovered",
-    "a reserve refills through a recovery and a move",
-    "plain manifests and a locked bucket",
-    "a million payments are saved and given back",
-];
+/// The programs that scenarios run.
+pub const PROGRAMS: [&str; 5] = ["igra", "igra-devnet", "igra-e2e", "igra-operator", "igra-signer"];
 
 #[derive(Args, Debug, Default)]
 pub struct E2e {
@@ -60,6 +40,24 @@ pub struct E2e {
     /// The version of Kubernetes [default: 1.34 with conda-forge, otherwise 1.35].
     #[arg(long, value_enum, value_name = "VERSION")]
     pub kubernetes: Option<Kubernetes>,
+    /// `cargo xtask test` selects scenarios by their suite.
+    #[arg(skip)]
+    pub suite: Option<&'static str>,
+}
+
+impl E2e {
+    /// The selected rows of `testing/e2e/src/scenarios/table.rs`. There is at least one.
+    pub fn scenarios(&self, places: &Places) -> Result<Vec<Value>> {
+        let mut list = command(workspace::built(places, "igra-e2e")?, &["list"]);
+        Ok(serde_json::from_str(&output(list.args(self.selection()))?)?)
+    }
+
+    fn selection(&self) -> Vec<&str> {
+        let mut arguments = Vec::from_iter(self.all.then_some("--all"));
+        arguments.extend(self.name.iter().flat_map(|name| ["--only", name]));
+        arguments.extend(self.suite.iter().flat_map(|suite| ["--suite", suite]));
+        arguments
+    }
 }
 
 /// The cluster on which a scenario runs, with its images.
@@ -115,18 +113,19 @@ impl Stage {
 
 /// Runs the program on a cluster that is there only for this run.
 pub fn run_on_new_cluster(places: &Places, tools: &Tools, e2e: &E2e) -> Result<()> {
-    let runs = |long: &str| e2e.name.as_ref().map_or(e2e.all, |part| long.contains(part));
+    let scenarios = e2e.scenarios(places)?;
+    let needs = |need: &str| {
+        scenarios.iter().filter_map(|one| one["needs"].as_array()).flatten().any(|it| it == need)
+    };
     let prometheus_operator =
-        runs(MONITORS).then(|| setup::provide_prometheus_operator(places)).transpose()?;
-    let s3_server = WITH_S3.into_iter().any(runs).then(|| setup::provide_s3_server(places)).transpose()?;
-    let vault = WITH_VAULT.into_iter().any(runs).then(|| setup::provide_vault(places)).transpose()?;
-    if runs(COMPANIONS) {
-        setup::provide_scripts(places)?;
-    }
-    let images = images::make(places)?;
-    let cluster = Cluster::up(places, tools, "test")?;
+        needs("PrometheusOperator").then(|| setup::provide_prometheus_operator(places)).transpose()?;
+    let s3_server = needs("S3").then(|| setup::provide_s3_server(places)).transpose()?;
+    let vault = needs("Vault").then(|| setup::provide_vault(places)).transpose()?;
+    needs("Scripts").then(|| setup::provide_scripts(places)).transpose()?;
+    needs("Prometheus").then(|| setup::provide_prometheus(places)).transpose()?;
+    let (cluster, images) = cluster_and_images(places, tools, "test")?;
     let mut stage = Stage { prometheus_operator, s3_server, vault, ..Stage::on(&cluster, &images)? };
-    let second = runs(TWO_CLUSTERS).then(|| Cluster::up(places, tools, "second")).transpose()?;
+    let second = needs("SecondCluster").then(|| Cluster::up(places, tools, "second")).transpose()?;
     if let Some(second) = &second {
         cluster.connect(second)?;
         stage.second_kubeconfig = Some(Stage::on(second, &images)?.kubeconfig);
@@ -135,9 +134,15 @@ pub fn run_on_new_cluster(places: &Places, tools: &Tools, e2e: &E2e) -> Result<(
         e2e.upgrade_from.as_ref().map(|commit| released::load(places, commit, &cluster)).transpose()?;
     say("images loaded");
     let mut arguments = vec![if stage.earlier.is_some() { "upgrade" } else { "test" }];
-    arguments.extend(e2e.all.then_some("--all"));
-    arguments.extend(e2e.name.iter().flat_map(|name| ["--only", name]));
+    arguments.extend(e2e.selection());
     run_on(places, tools, &cluster, &stage, &arguments)
+}
+
+/// Starts a cluster, and makes the images meanwhile.
+pub fn cluster_and_images(places: &Places, tools: &Tools, name: &str) -> Result<(Cluster, Images)> {
+    setup::provide_base_image(places)?;
+    let (cluster, images) = both(|| Cluster::up(places, tools, name), || images::make(places));
+    Ok((cluster?, images?))
 }
 
 /// Runs the program on our own cluster. The cluster records it, so that both end together.

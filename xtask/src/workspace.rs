@@ -8,17 +8,58 @@ use std::{
     time::Instant,
 };
 
-use anyhow::{Result, bail};
+use anyhow::{Context, Result, bail};
+use serde_json::Value;
 
 use crate::{
     places::Places,
-    programs::{Long, command, last_lines, watched},
+    programs::{Long, command, last_lines, output, watched},
     progress::{counted::Counted, say, shown},
     setup,
 };
 
-/// The arguments of every check of the whole workspace.
-pub const WHOLE: [&str; 3] = ["--workspace", "--all-targets", "--locked"];
+/// A library, program, example or test program of the workspace.
+pub struct Target {
+    pub name: String,
+    /// `lib`, `bin`, `test` and so on.
+    pub kind: String,
+    /// The folder of its package.
+    pub package: PathBuf,
+    /// Its first file.
+    pub source: PathBuf,
+    /// Whether plain `cargo test` runs its tests.
+    pub is_tested: bool,
+}
+
+impl Target {
+    /// Reads cargo's JSON of a target, and of the package or message that contains it.
+    pub fn read(target: &Value, parent: &Value) -> Option<Target> {
+        Some(Target {
+            name: target["name"].as_str()?.to_owned(),
+            kind: target["kind"][0].as_str()?.to_owned(),
+            package: Path::new(parent["manifest_path"].as_str()?).parent()?.to_owned(),
+            source: target["src_path"].as_str()?.into(),
+            is_tested: target["test"].as_bool()?,
+        })
+    }
+}
+
+/// All targets of the workspace's own packages.
+pub fn targets(places: &Places) -> Result<Vec<Target>> {
+    let metadata: Value = serde_json::from_str(&metadata(places)?)?;
+    let mut targets = Vec::new();
+    for package in metadata["packages"].as_array().context("cargo metadata names no package")? {
+        for target in package["targets"].as_array().into_iter().flatten() {
+            targets.push(Target::read(target, package).with_context(|| format!("could not read {target}"))?);
+        }
+    }
+    Ok(targets)
+}
+
+/// Cargo's JSON of the workspace's own packages.
+pub fn metadata(places: &Places) -> Result<String> {
+    output(&mut cargo(places, &["metadata", "--no-deps", "--format-version", "1"]))
+}
 
 /// A cargo command in the workspace. Unless it builds for release, it takes the RocksDB that setup has installed.
 pub fn cargo(places: &Places, arguments: &[&str]) -> Command {
@@ -67,15 +108,10 @@ fn is_about_xtask(name: &str) -> bool {
 }
 
 /// Runs a cargo command with its output in a file, and shows how much of its work is done.
-pub fn counted(cargo: &mut Command, log: &Path, name: &str, usual: Option<&str>) -> Result<()> {
+pub fn counted(cargo: &mut Command, log: &Path, name: &str) -> Result<()> {
     // Only the progress bar for terminals says how much is done.
     cargo.env("CARGO_TERM_PROGRESS_WHEN", "always").env("CARGO_TERM_PROGRESS_WIDTH", "100");
-    watched(cargo, log, &Long { name, usual, counted: Counted::Cargo })
-}
-
-/// How long the first build of the Kaspa node and the signer takes on two cores.
-pub fn first_build(places: &Places) -> &'static str {
-    if setup::rocksdb_folder(places).is_some() { "6 minutes" } else { "17 minutes" }
+    watched(cargo, log, &Long { name, usual: None, counted: Counted::Cargo })
 }
 
 /// Compiles programs and only what they need, with the dev profile.
@@ -83,17 +119,16 @@ pub fn first_build(places: &Places) -> &'static str {
 /// With `--workspace` and `--bin`, cargo uses the features of all packages but builds only the named programs. So a
 /// later build of everything can use the result. To check this, run `cargo build --workspace --bin igra-e2e` after
 /// `cargo build --workspace --all-targets`: it has nothing to compile.
-pub fn build(places: &Places, programs: &[&str], usual: &str) -> Result<()> {
+pub fn build(places: &Places, programs: &[&str]) -> Result<()> {
     let started = Instant::now();
     let mut build = cargo(places, &["build", "--workspace", "--locked"]);
     build.args(programs.iter().flat_map(|program| ["--bin", program]));
     let names = programs.join(", ");
-    let usual = programs.iter().any(|program| !places.built(program).is_file()).then_some(usual);
-    if let Some(usual) = usual {
-        say(format!("building {names} and what they depend on, once (usually {usual} on two cores)"));
+    if programs.iter().any(|program| !places.built(program).is_file()) {
+        say(format!("building {names} and what they depend on"));
     }
     let log = places.logs()?.join("build.log");
-    if let Err(error) = counted(&mut build, &log, "Rust", usual) {
+    if let Err(error) = counted(&mut build, &log, "Rust") {
         println!("{}", last_lines(&log, 40));
         return Err(error);
     }
@@ -105,7 +140,7 @@ pub fn build(places: &Places, programs: &[&str], usual: &str) -> Result<()> {
 pub fn built(places: &Places, program: &str) -> Result<PathBuf> {
     let file = places.built(program);
     if !file.is_file() {
-        bail!("{} is not there: cargo build --workspace --all-targets", file.display());
+        bail!("{} is not there: run cargo xtask cargo build --workspace", file.display());
     }
     Ok(file)
 }

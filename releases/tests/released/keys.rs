@@ -85,7 +85,7 @@ fn the_backup_of_a_wrapped_member_opens_without_vault_and_can_lose_its_mark() {
 }
 
 #[test]
-#[ignore = "needs Vault; cargo xtask test --all runs it"]
+#[ignore = "needs Vault; cargo xtask test --only long-tests"]
 fn a_wrapped_key_file_unwraps_with_its_transit_key() {
     let (vault, files) = (Vault::start().unwrap(), frozen::today("releases/wrapped-1"));
     let settings: VaultSettings = serde_json::from_value(vault.settings("alpha")).unwrap();

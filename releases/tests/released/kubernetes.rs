@@ -70,10 +70,8 @@ fn the_chart_has_every_value() {
 }
 
 #[test]
+#[ignore = "needs Helm; cargo xtask test --only integration"]
 fn the_chart_renders_with_released_values() {
-    if env::var_os("IGRA_WITHOUT_CLUSTER").is_some() {
-        return eprintln!("left out: IGRA_WITHOUT_CLUSTER is set");
-    }
     for file in frozen::having("chart").iter().flat_map(|release| files(&release.join("chart"))) {
         let mut helm = Command::new(helm());
         helm.args(["template", "igra", "--values"]).arg(&file).arg(frozen::today("charts/igra-operator"));

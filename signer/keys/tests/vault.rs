@@ -12,7 +12,7 @@ use tempfile::TempDir;
 const PIN: Digest = Digest([7; 32]);
 
 #[tokio::test]
-#[ignore = "needs Vault; cargo xtask test --all runs it"]
+#[ignore = "needs Vault; cargo xtask test --only long-tests"]
 async fn wrapped_keys_keep_their_pin_and_their_password() {
     let vault = Vault::start().unwrap();
     for password in [None, Some("secret")] {
@@ -28,7 +28,7 @@ async fn wrapped_keys_keep_their_pin_and_their_password() {
 }
 
 #[tokio::test]
-#[ignore = "needs Vault; cargo xtask test --all runs it"]
+#[ignore = "needs Vault; cargo xtask test --only long-tests"]
 async fn each_wrong_setting_is_named() {
     let (vault, other) = (Vault::start().unwrap(), Vault::start().unwrap());
     let mut alpha = Member::wrapped(&vault, "alpha", None).await;
@@ -58,7 +58,7 @@ async fn each_wrong_setting_is_named() {
 }
 
 #[tokio::test]
-#[ignore = "needs Vault; cargo xtask test --all runs it"]
+#[ignore = "needs Vault; cargo xtask test --only long-tests"]
 async fn neither_token_nor_ciphertext_is_sent_to_another_server() {
     let (vault, other) = (Vault::start().unwrap(), TcpListener::bind("127.0.0.1:0").unwrap());
     let mut alpha = Member::wrapped(&vault, "alpha", None).await;
@@ -80,7 +80,7 @@ async fn neither_token_nor_ciphertext_is_sent_to_another_server() {
 }
 
 #[tokio::test]
-#[ignore = "needs Vault; cargo xtask test --all runs it"]
+#[ignore = "needs Vault; cargo xtask test --only long-tests"]
 async fn a_foreign_damaged_or_retired_ciphertext_is_refused() {
     let vault = Vault::start().unwrap();
     let alpha = Member::wrapped(&vault, "alpha", None).await;
@@ -103,7 +103,7 @@ async fn a_foreign_damaged_or_retired_ciphertext_is_refused() {
 }
 
 #[tokio::test]
-#[ignore = "needs Vault; cargo xtask test --all runs it"]
+#[ignore = "needs Vault; cargo xtask test --only long-tests"]
 async fn without_vault_only_a_plain_key_loads() {
     let vault = Vault::start().unwrap();
     let alpha = Member::wrapped(&vault, "alpha", None).await;
@@ -118,7 +118,7 @@ async fn without_vault_only_a_plain_key_loads() {
 }
 
 #[tokio::test]
-#[ignore = "needs Vault; cargo xtask test --all runs it"]
+#[ignore = "needs Vault; cargo xtask test --only long-tests"]
 async fn wrapping_needs_a_valid_token_and_an_existing_key() {
     let vault = Vault::start().unwrap();
     let transit = Transit::new(&serde_json::from_value(vault.settings("typo")).unwrap()).unwrap();

@@ -1,5 +1,9 @@
 //! Tests that three signer processes with a real node pay an event once, whichever of them fails.
 
+#[path = "scenarios/world.rs"]
+#[allow(dead_code, reason = "the other scenarios use the rest")]
+mod world;
+
 use igra_group::Sompi;
 
 use crate::world::{AMOUNT, Plan, World, transaction};

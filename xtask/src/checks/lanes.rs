@@ -18,13 +18,13 @@ pub enum Lane {
 /// Gives each lane a thread, and waits for all of them. The results come lane by lane.
 pub fn side_by_side<S: Sync, T: Send>(
     steps: &[S],
-    lane_of: impl Fn(&S) -> Option<Lane>,
+    lane_of: impl Fn(&S) -> Lane,
     run: impl Fn(&S) -> Result<T> + Sync,
 ) -> Result<Vec<T>> {
     let mut lanes: BTreeMap<_, Vec<&S>> = BTreeMap::new();
     steps.iter().for_each(|step| lanes.entry(lane_of(step)).or_default().push(step));
-    let run_lane = |(lane, steps): (Option<Lane>, Vec<&S>)| -> Result<Vec<T>> {
-        if lane == Some(Lane::Spare) {
+    let run_lane = |(lane, steps): (Lane, Vec<&S>)| -> Result<Vec<T>> {
+        if lane == Lane::Spare {
             signals::use_only_spare_time();
         }
         steps.into_iter().map(&run).collect()
@@ -62,7 +62,7 @@ mod tests {
             Ok((*name, niceness()))
         };
 
-        let seen = side_by_side(&steps, |(_, lane)| Some(*lane), run).unwrap();
+        let seen = side_by_side(&steps, |(_, lane)| *lane, run).unwrap();
 
         assert_eq!(seen, [("waits", niceness()), ("follows", niceness()), ("wakes", 19)]);
     }

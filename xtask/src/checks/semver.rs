@@ -1,4 +1,4 @@
-//! Compares the public Rust items with those of the last release, by cargo-semver-checks.
+//! Compares the public Rust items with those of releases, by cargo-semver-checks.
 
 use std::{
     fs,
@@ -19,10 +19,11 @@ use crate::{
     released, setup, workspace,
 };
 
-const RELEASE: &str = "ba67056f";
+/// Each release with its libraries.
+const RELEASES: [(&str, &[&str]); 2] = [("ba67056f", CRATES.split_at(11).0), ("1ba75f5d", &CRATES)];
 
-/// The libraries of that release whose items `releases/tests/released/items.rs` names.
-const CRATES: [&str; 11] = [
+/// The libraries whose items are promised, in the order in which they were released.
+const CRATES: [&str; 13] = [
     "igra_config",
     "igra_core",
     "igra_crds",
@@ -34,9 +35,11 @@ const CRATES: [&str; 11] = [
     "igra_ports",
     "igra_signer",
     "igra_tx",
+    "igra_api",
+    "igra_scripts",
 ];
 
-/// What `docs/reference/releases.md` of that release announces: structs gain fields, and enums gain variants.
+/// What `docs/reference/releases.md` of these releases announces: structs gain fields, and enums gain variants.
 const ANNOUNCED: [&str; 2] = ["constructible_struct_adds_field", "enum_variant_added"];
 
 /// Each finding in the tool's output starts with this.
@@ -49,16 +52,26 @@ RUSTC_BOOTSTRAP=1 exec rustdoc \"$@\" -Z unstable-options --output-format json -
 
 pub fn check(bench: &Bench) -> Result<Report> {
     let (places, program) = (bench.places, setup::provide_semver_checks(bench.places)?);
-    let scratch = places.scratch("semver")?;
-    let released = released::sources(places, RELEASE, places::made(scratch.join("sources"))?)
-        .with_context(|| format!("the clone lacks the release {RELEASE}: run git fetch --unshallow"))?;
-    let old = describe(bench, &released, &scratch.join("old"))?;
-    let new = describe(bench, places, &scratch.join("new"))?;
+    let scratch = places.own_scratch("semver")?;
+    let new = describe(bench, places, &CRATES, &scratch.join("new"))?;
+    let mut notes = Vec::new();
+    for (release, crates) in RELEASES {
+        let released = released::sources(places, release, places::made(scratch.join(release))?)
+            .with_context(|| format!("the clone lacks the release {release}: run git fetch --unshallow"))?;
+        let old = describe(bench, &released, crates, &scratch.join("old"))?;
+        let allowed = compare(&program, crates, &old, &new).with_context(|| format!("release {release}"))?;
+        notes.push(format!("{} crates against {release}, {allowed} allowed findings", crates.len()));
+    }
+    places::remove(&scratch)?;
+    Ok(Report::Counted(notes.join("; ")))
+}
+
+/// Compares two folders with rustdoc's JSON. Returns the number of findings that break no promise.
+fn compare(program: &Path, crates: &[&str], old: &Path, new: &Path) -> Result<usize> {
     let (mut breaks, mut allowed) = (Vec::new(), 0);
-    for name in CRATES {
-        let [old, new] = [&old, &new].map(|folder| folder.join(name).with_extension("json"));
-        let mut compare =
-            command(&program, &["semver-checks", "--release-type", "minor", "--color", "never"]);
+    for name in crates {
+        let [old, new] = [old, new].map(|folder| folder.join(name).with_extension("json"));
+        let mut compare = command(program, &["semver-checks", "--release-type", "minor", "--color", "never"]);
         let done = compare.arg("--baseline-rustdoc").arg(&old).arg("--current-rustdoc").arg(&new).output()?;
         let told = String::from_utf8_lossy(&done.stderr);
         ensure!(told.contains(" checks: "), "cargo-semver-checks did not compare {name}: {told}");
@@ -69,13 +82,12 @@ pub fn check(bench: &Bench) -> Result<Report> {
         allowed += kinds;
         breaks.extend(unannounced(&findings, &moved));
     }
-    ensure!(breaks.is_empty(), "programs for {RELEASE} would no longer compile:\n{}", breaks.join("\n"));
-    places::remove(&scratch)?;
-    Ok(Report::Counted(format!("{} crates against {RELEASE}, {allowed} allowed findings", CRATES.len())))
+    ensure!(breaks.is_empty(), "its programs would no longer compile:\n{}", breaks.join("\n"));
+    Ok(allowed)
 }
 
 /// Writes rustdoc's JSON of a workspace into a new folder.
-fn describe(bench: &Bench, workspace: &Places, folder: &Path) -> Result<PathBuf> {
+fn describe(bench: &Bench, workspace: &Places, crates: &[&str], folder: &Path) -> Result<PathBuf> {
     let rustdoc = places::made(folder.to_owned())?.join("rustdoc");
     places::write(&rustdoc, RUSTDOC)?;
     fs::set_permissions(&rustdoc, fs::Permissions::from_mode(0o755))?;
@@ -83,8 +95,8 @@ fn describe(bench: &Bench, workspace: &Places, folder: &Path) -> Result<PathBuf>
     // With the same flags as last time, cargo would not run rustdoc again.
     doc.env("RUSTDOC", rustdoc)
         .env("RUSTDOCFLAGS", format!("--cap-lints allow --cfg run_{}", std::process::id()));
-    shown_if_failed(bench, "semver", |log| workspace::counted(&mut doc, log, "rustdoc", None))?;
-    for file in CRATES.map(|name| format!("{name}.json")) {
+    shown_if_failed(bench, "semver", |log| workspace::counted(&mut doc, log, "rustdoc"))?;
+    for file in crates.iter().map(|name| format!("{name}.json")) {
         fs::rename(workspace.target.join("doc").join(&file), folder.join(&file))
             .with_context(|| format!("rustdoc wrote no {file}"))?;
     }

@@ -34,15 +34,10 @@ pub fn run(places: &Places, tools: &Tools, packages: &Path) -> Result<()> {
 
 /// Installs `igra` from the last commit as a user would, only without optimisation. Returns the program.
 fn install_from_git(places: &Places) -> Result<PathBuf> {
-    let (root, url) = (places.scratch("from-git")?, format!("file://{}", places.root.display()));
+    let (root, url) = (places.own_scratch("from-git")?, format!("file://{}", places.root.display()));
     let mut install = workspace::cargo(places, &["install", "--locked", "--debug", "--git", &url, "igra"]);
     install.arg("--root").arg(&root).current_dir(&root).env_remove("CC").env_remove("CXX");
     install.env("CARGO_TARGET_DIR", places::made(places.target.join("from-git"))?);
-    workspace::counted(
-        &mut install,
-        &places.logs()?.join("from-git.log"),
-        "cargo install",
-        Some("4 minutes at first"),
-    )?;
+    workspace::counted(&mut install, &places.logs()?.join("from-git.log"), "cargo install")?;
     Ok(root.join("bin/igra"))
 }

@@ -41,7 +41,7 @@ pub fn make(places: &Places) -> Result<Images> {
     check_libc()?;
     setup::provide_base_image(places)?;
     let started = Instant::now();
-    let context = places.scratch("image-context")?;
+    let context = places.own_scratch("image-context")?;
     for program in ["igra-operator", "igra-signer", "igra"] {
         strip(&workspace::built(places, program)?, &context.join(program))?;
     }
@@ -78,15 +78,10 @@ pub fn strip(from: &Path, to: &Path) -> Result<()> {
 
 fn image(places: &Places, context: &Path, target: &str) -> Result<Image> {
     let dockerfile = places.root.join("Dockerfile");
-    let mut contents = fs::read(&dockerfile).context("could not read the Dockerfile")?;
-    for program in
-        [format!("igra-{target}")].into_iter().chain((target == "signer").then(|| "igra".to_owned()))
-    {
-        let binary = context.join(program);
-        contents.extend(fs::read(&binary).with_context(|| format!("could not read {}", binary.display()))?);
-    }
-    let mark = fnv1a(&contents);
-    let folder = places::made(places.cache.join("image-archives"))?;
+    let mut sums = command("sha256sum", &[&format!("igra-{target}")]);
+    sums.args((target == "signer").then_some("igra")).current_dir(context);
+    let mark = fnv1a((places::read(&dockerfile)? + &output(&mut sums)?).as_bytes());
+    let folder = places::made(places.target.join("image-archives"))?;
     let archive = folder.join(format!("{target}-{mark}.tar"));
     let name = format!("igra.dev/{target}:dev-{mark}");
     if !archive.exists() {
@@ -108,6 +103,8 @@ fn build(
     options: &[&str],
     export: impl FnOnce(&ImageStore) -> Result<()>,
 ) -> Result<()> {
+    // Another clone may build an image with the same name.
+    let _lock = places::lock_waiting(&places.cache.join("images.lock"))?;
     let store = ImageStore::of(places);
     let mut build = store.buildah(&["build", "--isolation", "chroot", "--pull-never", "--target", target]);
     build.args(options).args(["--build-arg", "BINARIES=prebuilt", "--tag", name, "--file"]);
@@ -154,7 +151,7 @@ mod tests {
         let manifest = include_str!("../../../Cargo.toml");
         let needed =
             manifest.lines().find_map(|line| line.strip_prefix("rust-version = \"")?.strip_suffix('"'));
-        let builder = format!("/rust:{}-bookworm AS builder", needed.expect("the workspace names a version"));
+        let builder = format!("/rust:{}-bookworm AS sources", needed.expect("the workspace names a version"));
         assert!(include_str!("../../../Dockerfile").contains(&builder), "the builder is not {builder}");
     }
 }

@@ -44,6 +44,12 @@ impl Far {
         }
     }
 
+    /// How many crates cargo has still to compile, while it compiles.
+    pub fn crates_left(&self) -> Option<usize> {
+        let is_compiling = self.counted == Counted::Cargo && self.done > 0 && self.passed == 0;
+        is_compiling.then(|| self.of.saturating_sub(self.done))
+    }
+
     /// The progress as text, for example `412 of 944 done: librocksdb-sys`.
     pub fn shown(&self) -> String {
         let last = if self.last.is_empty() { "(no output yet)" } else { &self.last };

@@ -24,7 +24,7 @@ const RUST_VERSION: &str = env!("CARGO_PKG_RUST_VERSION");
 /// The name of the pause image in containerd's configuration.
 pub const PAUSE: &str = "igra.dev/pause:1";
 /// Change this to have the base image made again on machines that have one already.
-const BASE_RECIPE: &str = "bookworm-1";
+const BASE_RECIPE: &str = "bookworm-2";
 
 /// The builder does not optimise, because that would take twice as long.
 const BUILDER_SETTINGS: [&str; 4] = [
@@ -143,6 +143,8 @@ fn make_debian(
 ) -> Result<()> {
     let tree = scratch.join("base.tar");
     let mut make = command("mmdebstrap", options);
+    // Debian's slim image lacks these files too. Each build copies the whole base several times.
+    make.arg(r#"--customize-hook=cd "$1/usr/share" && find doc info locale man ! -type d ! -name copyright -delete"#);
     make.args(["--variant=minbase", "bookworm"]).arg(&tree);
     logged(&mut make, &places.logs()?.join("base-image.log"), "mmdebstrap")?;
     store.import(&tree, name, settings)

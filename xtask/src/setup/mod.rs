@@ -59,9 +59,14 @@ pub struct Missing {
     pub why: String,
 }
 
-/// The tools of the check `scripts`.
+/// The names of the tools that a step of `cargo xtask test` may ask for.
+pub const RUSTFMT: &str = "rustfmt";
+pub const CLIPPY: &str = "clippy";
+pub const KUBERNETES: &str = "kubernetes";
 pub const SCRIPTS: &str = "scripts";
 pub const NODE: &str = "node";
+pub const FOR_INTEGRATION: &[&str] =
+    &[KUBERNETES, NODE, SCRIPTS, "chromium", "prometheus", "alertmanager", "nginx"];
 
 type Provide = fn(&Places) -> Result<()>;
 
@@ -124,25 +129,34 @@ impl Tools {
 /// # Errors
 /// Something is missing and cannot be installed. The error names it, and says what to do.
 pub fn setup(places: &Places, scope: Scope) -> Result<Tools> {
-    let (tools, missing) = setup_what_is_possible(places, scope)?;
+    let started = Instant::now();
+    provide_packages(places, scope)?;
+    let (tools, missing) = provide_tools(places, scope, &[FOR_INTEGRATION, &[RUSTFMT, CLIPPY]].concat())?;
     if let Some(Missing { tool, why, .. }) = missing.first() {
         bail!("{tool}: {why}");
     }
+    say(format!("setup: complete ({})", shown(started.elapsed())));
     tools.context("the Kubernetes programs are missing")
 }
 
-/// The same, but a tool that only some tests need may stay missing.
+/// Installs the named tools, and those of `scope`, after [`provide_packages`]. A tool that only some tests need may
+/// stay missing.
 ///
 /// # Errors
 /// Something that the build or the cluster needs cannot be installed.
-pub fn setup_what_is_possible(places: &Places, scope: Scope) -> Result<(Option<Tools>, Vec<Missing>)> {
-    let started = Instant::now();
-    provide_packages(places, scope)?;
-    let mut missing = provide_checkers(places)?;
+pub fn provide_tools(
+    places: &Places,
+    scope: Scope,
+    wanted: &[&str],
+) -> Result<(Option<Tools>, Vec<Missing>)> {
+    let mut missing = provide_checkers(places, wanted)?;
+    if scope == Scope::Build && !wanted.contains(&KUBERNETES) {
+        return Ok((None, missing));
+    }
     let tools = match provide_kubernetes(places, scope) {
         Err(error) if scope == Scope::Build && !error.is::<Interrupted>() => {
             let tests = &["api_server::", "the_chart_renders"];
-            missing.push(Missing { tool: "kubernetes", tests, why: format!("{error:#}") });
+            missing.push(Missing { tool: KUBERNETES, tests, why: format!("{error:#}") });
             None
         }
         provided => Some(provided?),
@@ -150,7 +164,6 @@ pub fn setup_what_is_possible(places: &Places, scope: Scope) -> Result<(Option<T
     if scope != Scope::Build {
         provide_base_image(places)?;
     }
-    say(format!("setup: complete ({})", shown(started.elapsed())));
     Ok((tools, missing))
 }
 
@@ -216,13 +229,23 @@ pub fn provide_vault(places: &Places) -> Result<PathBuf> {
     vault::provide(places)
 }
 
-/// Installs the packages of `testing/scripts`.
+/// Installs Node.js and the packages of `testing/scripts`.
 ///
 /// # Errors
 /// A package could not be downloaded.
 pub fn provide_scripts(places: &Places) -> Result<()> {
     let _lock = lock(places)?;
+    scripts::provide_node(places)?;
     scripts::provide(places)
+}
+
+/// Installs Prometheus.
+///
+/// # Errors
+/// Its package could not be downloaded.
+pub fn provide_prometheus(places: &Places) -> Result<()> {
+    let _lock = lock(places)?;
+    PROMETHEUS.provide(places)
 }
 
 /// Makes the base image and the pause image.
@@ -235,11 +258,11 @@ pub fn provide_base_image(places: &Places) -> Result<()> {
 }
 
 /// Installs rustfmt, clippy and the tools of tests. Returns those of the latter that this machine could not get.
-fn provide_checkers(places: &Places) -> Result<Vec<Missing>> {
+fn provide_checkers(places: &Places, wanted: &[&str]) -> Result<Vec<Missing>> {
     let _lock = lock(places)?;
-    rust_tools::provide(places)?;
+    rust_tools::provide(places, wanted)?;
     let mut missing = Vec::new();
-    for (tool, provide, tests) in TEST_TOOLS {
+    for (tool, provide, tests) in TEST_TOOLS.into_iter().filter(|(tool, ..)| wanted.contains(tool)) {
         match provide(places) {
             Ok(()) => {}
             Err(error) if error.is::<Interrupted>() => return Err(error),

@@ -22,10 +22,10 @@ const CARGO_SEMVER_CHECKS: &str = "0.51.0";
 /// The toolchain for building fuzz targets. Only a nightly one can count branches.
 pub const NIGHTLY: &str = "nightly";
 
-/// Installs rustfmt and clippy, if they are missing.
-pub fn provide(places: &Places) -> Result<()> {
-    for component in ["rustfmt", "clippy"] {
-        if present(component) {
+/// Installs rustfmt and clippy, if they are wanted and missing.
+pub fn provide(places: &Places, wanted: &[&str]) -> Result<()> {
+    for component in [super::RUSTFMT, super::CLIPPY] {
+        if !wanted.contains(&component) || present(component) {
             continue;
         }
         if !on_path("rustup") {

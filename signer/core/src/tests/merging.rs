@@ -165,7 +165,7 @@ fn a_member_that_was_away_for_many_events_catches_up_in_bounded_messages() {
 }
 
 #[test]
-#[ignore = "takes minutes; cargo xtask test --all runs it"]
+#[ignore = "takes minutes; cargo xtask test --only long-tests"]
 fn a_member_that_was_away_for_a_hundred_thousand_events_catches_up() {
     catches_up(100_000);
 }

@@ -34,7 +34,7 @@ struct Relay {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "takes two minutes; cargo xtask test --all runs it"]
+#[ignore = "takes two minutes; cargo xtask test --only companions"]
 async fn each_message_that_stays_is_paid_once_and_none_that_was_undone() {
     let (world, mut origin) = start().await;
     let (mut first, second) =

@@ -42,7 +42,7 @@ struct Scenario {
 
 /// Set `EXCHANGE_CUSTOMERS=20` for a shorter run.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "takes minutes; cargo xtask test --all runs it"]
+#[ignore = "takes minutes; cargo xtask test --only companions"]
 async fn the_ledger_equals_the_chain_after_crashes_and_reorganisations() {
     run(env::var("EXCHANGE_CUSTOMERS").map_or(1_000, |count| count.parse().unwrap())).await;
 }

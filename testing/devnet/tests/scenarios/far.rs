@@ -87,7 +87,7 @@ async fn a_node_that_lags_is_waited_for_and_the_chain_is_not_read_again() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "takes ten minutes; cargo xtask test --all runs it"]
+#[ignore = "takes ten minutes; cargo xtask test --only long-tests"]
 async fn a_new_group_reads_only_the_last_minutes_of_100_000_blocks() {
     const APART: Duration = Duration::from_millis(100);
     const TEN_MINUTES: u64 = 6_000;

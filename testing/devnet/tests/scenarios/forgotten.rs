@@ -109,7 +109,7 @@ async fn a_member_whose_key_is_dated_too_late_learns_what_the_others_paid_before
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "takes a minute; cargo xtask test --all runs it"]
+#[ignore = "takes a minute; cargo xtask test --only long-tests"]
 async fn a_new_group_begins_once_its_members_were_told_what_the_old_one_paid() {
     let mut world = World::start_on(forgetful().await, Plan::default()).await;
     let before = world.pay("one", 0).await;
@@ -131,7 +131,7 @@ async fn a_new_group_begins_once_its_members_were_told_what_the_old_one_paid() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "takes a minute; cargo xtask test --all runs it"]
+#[ignore = "takes a minute; cargo xtask test --only long-tests"]
 async fn a_payment_of_the_old_group_is_not_made_again_although_no_node_remembers_it() {
     let mut world = World::start_on(forgetful().await, Plan::default()).await;
     let forgotten = world.pay("one", 0).await;
@@ -174,7 +174,7 @@ async fn a_member_that_was_away_for_longer_than_its_node_remembers_comes_back_an
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "takes a minute; cargo xtask test --all runs it"]
+#[ignore = "takes a minute; cargo xtask test --only long-tests"]
 async fn a_payment_accepted_before_all_members_were_away_longer_than_the_node_remembers_is_made_once() {
     let mut world = World::start_on(forgetful().await, Plan::default()).await;
     world.post("one", 0).await;
@@ -205,7 +205,7 @@ async fn a_payment_accepted_while_all_members_were_away_longer_than_the_node_rem
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "takes a minute; cargo xtask test --all runs it"]
+#[ignore = "takes a minute; cargo xtask test --only long-tests"]
 async fn a_payment_that_left_no_change_while_all_members_were_away_counts_on_an_administrators_word() {
     // Less than the dust limit is left, and it goes into the fee.
     let coins = vec![Sompi(AMOUNT.0 + 1_000_000)];

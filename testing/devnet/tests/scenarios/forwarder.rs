@@ -170,7 +170,7 @@ async fn a_deposit_waits_for_its_depth_and_one_that_is_undone_is_forgotten() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "takes a minute; cargo xtask test --all runs it"]
+#[ignore = "takes a minute; cargo xtask test --only companions"]
 async fn a_forward_that_a_deep_reorganisation_undoes_is_noticed_by_a_forwarder_that_never_saw_the_deposit() {
     // A new forwarder reads the last 100 blocks. Above GHOSTDAG's k of 124, the two branches are red to each other, and a
     // debug build of the Kaspa node takes many minutes to find that out again after each block.
@@ -222,7 +222,7 @@ async fn a_forward_is_submitted_again_after_the_node_has_restarted_without_its_m
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "takes a minute; cargo xtask test --all runs it"]
+#[ignore = "takes a minute; cargo xtask test --only companions"]
 async fn deposits_are_found_after_the_node_has_pruned_the_last_block_that_was_read() {
     let world = World::start_on(Node::start(World::forgetful()).await.unwrap(), Plan::default()).await;
     let forwarder = started(&world).await;
@@ -238,7 +238,7 @@ async fn deposits_are_found_after_the_node_has_pruned_the_last_block_that_was_re
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "takes a minute; cargo xtask test --all runs it"]
+#[ignore = "takes a minute; cargo xtask test --only companions"]
 async fn a_mining_reward_waits_until_it_is_mature() {
     let world = World::start(Plan::default()).await;
     let forwarder = started(&world).await;
@@ -256,7 +256,7 @@ async fn a_mining_reward_waits_until_it_is_mature() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "takes a minute; cargo xtask test --all runs it"]
+#[ignore = "takes a minute; cargo xtask test --only companions"]
 async fn more_utxos_at_one_address_than_one_lookup_forwards_are_all_forwarded() {
     let world = World::start(Plan::default()).await;
     pay(&world, &vec![(12, DEPOSIT); 2_500]).await;
@@ -270,7 +270,7 @@ async fn more_utxos_at_one_address_than_one_lookup_forwards_are_all_forwarded() 
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "takes a minute; cargo xtask test --all runs it"]
+#[ignore = "takes a minute; cargo xtask test --only companions"]
 async fn after_a_move_it_forwards_to_the_old_group_and_does_not_accept_the_new_members_in_its_place() {
     let mut world = World::start(Plan::default()).await;
     let predecessor = Some(PredecessorConfig::of(&world.fleet.group));

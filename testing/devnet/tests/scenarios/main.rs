@@ -19,7 +19,6 @@ mod lost_log;
 mod moving;
 mod owners;
 mod packages;
-mod payment;
 mod pinned;
 mod pool;
 mod production;

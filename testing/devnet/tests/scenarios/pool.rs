@@ -47,7 +47,7 @@ async fn a_short_list_is_paid_once_although_everything_is_restored_from_an_older
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "takes minutes; cargo xtask test --all runs it"]
+#[ignore = "takes minutes; cargo xtask test --only long-tests"]
 async fn a_list_of_1000_lines_is_paid_once_from_1500_rewards_although_everything_is_restored() {
     pay_restore_and_pay_again(1_500, 1_000, 600).await;
 }

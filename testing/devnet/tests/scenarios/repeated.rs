@@ -96,7 +96,7 @@ async fn a_member_that_was_stopped_while_an_id_was_paid_refuses_it_with_another_
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "takes over a minute; cargo xtask test --all runs it"]
+#[ignore = "takes over a minute; cargo xtask test --only long-tests"]
 async fn an_expired_request_is_not_paid_after_a_restore_from_before_it() {
     let mut world = World::prepare(World::node().await, Plan::default()).await;
     world.fleet.change_policy(|policy| policy.sources[0].deadline_seconds = 10).unwrap();

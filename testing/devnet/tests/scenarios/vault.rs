@@ -10,7 +10,7 @@ use serde_json::json;
 use crate::world::{Plan, World};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs Vault; cargo xtask test --all runs it"]
+#[ignore = "needs Vault; cargo xtask test --only long-tests"]
 async fn a_group_pays_while_it_is_wrapped_and_while_vault_is_sealed() {
     let (vault, mut world) = (Vault::start().unwrap(), World::start(Plan::default()).await);
     let mut paid = Vec::new();
@@ -51,7 +51,7 @@ async fn a_group_pays_while_it_is_wrapped_and_while_vault_is_sealed() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "needs Vault; cargo xtask test --all runs it"]
+#[ignore = "needs Vault; cargo xtask test --only long-tests"]
 async fn a_refused_member_changes_nothing_and_starts_once_its_role_is_fixed() {
     let (vault, mut world) =
         (Vault::start().unwrap(), World::prepare(World::node().await, Plan::default()).await);

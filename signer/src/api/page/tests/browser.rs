@@ -107,6 +107,7 @@ const UNDRAWN: &str = r#"
 "#;
 
 #[tokio::test]
+#[ignore = "needs Chromium; cargo xtask test --only integration"]
 async fn everybody_can_read_the_page_on_any_screen_by_day_and_by_night() {
     let (browser, member) = (Browser::start().await, member_with_gap().await);
     let (busy, with_gap) = (serve(busy(), OPEN).await, serve_with(empty(), &member.books, OPEN).await);
@@ -170,6 +171,7 @@ async fn until(browser: &Browser, script: &str) {
 }
 
 #[tokio::test]
+#[ignore = "needs Chromium; cargo xtask test --only integration"]
 async fn the_page_updates_without_scrolling_and_says_when_the_signer_is_silent() {
     let browser = Browser::start().await;
     let served = serve(busy(), tokens()).await;
@@ -194,6 +196,7 @@ async fn until_result(browser: &Browser, text: &str) {
 }
 
 #[tokio::test]
+#[ignore = "needs Chromium; cargo xtask test --only integration"]
 async fn a_search_by_keyboard_follows_its_payment_and_keeps_what_is_being_typed() {
     let browser = Browser::start().await;
     let served = serve(busy(), tokens()).await;
@@ -216,6 +219,7 @@ async fn a_search_by_keyboard_follows_its_payment_and_keeps_what_is_being_typed(
 }
 
 #[tokio::test]
+#[ignore = "needs Chromium; cargo xtask test --only integration"]
 async fn the_search_works_under_the_path_of_a_proxy_with_and_without_scripts() {
     let browser = Browser::start().await;
     let served = serve(busy(), OPEN).await;
@@ -253,6 +257,7 @@ async fn proxy(signer: SocketAddr) -> SocketAddr {
 }
 
 #[tokio::test]
+#[ignore = "needs Chromium; cargo xtask test --only integration"]
 async fn an_address_that_does_not_fit_is_copied_as_a_whole() {
     let browser = Browser::start().await;
     let served = serve(empty(), OPEN).await;

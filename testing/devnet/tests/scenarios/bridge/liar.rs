@@ -82,7 +82,7 @@ async fn a_dishonest_member_neither_stops_a_relayer_nor_makes_it_drop_a_message(
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "takes minutes; cargo xtask test --all runs it"]
+#[ignore = "takes minutes; cargo xtask test --only companions"]
 async fn a_bridge_pays_each_message_once_despite_repeated_leaves_a_dishonest_member_and_one_that_is_down() {
     let (mut world, mut origin) = start_in(three_of_four().await, 0).await;
     let (liar, urls, _server) = Liar::start(&world).await;

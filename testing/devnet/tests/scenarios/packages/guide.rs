@@ -44,7 +44,7 @@ async fn both_languages_pay_once_however_often_they_run() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "takes over a minute; cargo xtask test --all runs it"]
+#[ignore = "takes over a minute; cargo xtask test --only long-tests"]
 async fn a_cancelled_payment_becomes_void_and_the_waiting_payer_is_told() {
     let (world, shell) = start_guarded(World::prepare(World::node().await, Plan::default()).await).await;
     let shell = shell + &with_python(&world).await;

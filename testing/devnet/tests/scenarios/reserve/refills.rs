@@ -88,7 +88,7 @@ async fn no_surplus_goes_to_a_reserve_that_is_empty_or_locked_or_holds_less() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "takes minutes; cargo xtask test --all runs it"]
+#[ignore = "takes minutes; cargo xtask test --only companions"]
 async fn a_surplus_above_the_reserves_balance_leaves_only_by_hand_even_after_a_restart_with_a_member_down() {
     let mut options = options(kas(5_000));
     options.reserve.funds = kas(10);
@@ -148,7 +148,7 @@ async fn a_surplus_above_the_reserves_balance_leaves_only_by_hand_even_after_a_r
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "takes minutes; cargo xtask test --all runs it"]
+#[ignore = "takes minutes; cargo xtask test --only companions"]
 async fn a_group_pays_seven_times_its_balance_across_a_reorganisation_a_killed_job_and_a_lost_member() {
     run(options(TARGET), async |site| {
         site.start_job();
@@ -177,7 +177,7 @@ async fn a_group_pays_seven_times_its_balance_across_a_reorganisation_a_killed_j
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "takes minutes; cargo xtask test --all runs it"]
+#[ignore = "takes minutes; cargo xtask test --only companions"]
 async fn two_jobs_return_each_surplus_once_beyond_all_limits_and_use_none_of_them() {
     let (mut options, limit) = (options(kas(5_300)), kas(250));
     options.policy.amount.max_sompi = Some(limit);
@@ -214,7 +214,7 @@ async fn two_jobs_return_each_surplus_once_beyond_all_limits_and_use_none_of_the
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "takes minutes; cargo xtask test --all runs it"]
+#[ignore = "takes minutes; cargo xtask test --only companions"]
 async fn no_part_of_a_surplus_above_the_reserves_balance_leaves_while_the_rest_is_not_spendable_yet() {
     let mut options = options(kas(1_000));
     options.reserve.funds = kas(1_000);
@@ -231,7 +231,7 @@ async fn no_part_of_a_surplus_above_the_reserves_balance_leaves_while_the_rest_i
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "takes minutes; cargo xtask test --all runs it"]
+#[ignore = "takes minutes; cargo xtask test --only companions"]
 async fn the_funds_of_a_held_payment_are_no_surplus() {
     run(options(kas(5_000)), async |site| {
         site.request("above-the-tier", kas(3_000)).await;
@@ -246,7 +246,7 @@ async fn the_funds_of_a_held_payment_are_no_surplus() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "takes minutes; cargo xtask test --all runs it"]
+#[ignore = "takes minutes; cargo xtask test --only companions"]
 async fn a_surplus_request_that_expires_is_followed_by_another_only_after_its_void() {
     run(options(kas(2_000)), async |site| {
         site.post(&outdated_surplus(site, kas(3_000))).await;
@@ -266,7 +266,7 @@ async fn a_surplus_request_that_expires_is_followed_by_another_only_after_its_vo
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "takes minutes; cargo xtask test --all runs it"]
+#[ignore = "takes minutes; cargo xtask test --only companions"]
 async fn the_job_pauses_without_a_quorum_and_during_a_halt_or_a_freeze() {
     run(options(kas(50)), async |site| {
         for signer in &site.fleet.signers {
@@ -304,7 +304,7 @@ async fn the_job_pauses_without_a_quorum_and_during_a_halt_or_a_freeze() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "takes minutes; cargo xtask test --all runs it"]
+#[ignore = "takes minutes; cargo xtask test --only companions"]
 async fn a_waiting_payment_says_when_its_refills_come_and_a_hopeless_or_held_one_gets_none() {
     let mut options = options(TARGET);
     let reserve = &mut options.reserve;
@@ -341,7 +341,7 @@ async fn a_waiting_payment_says_when_its_refills_come_and_a_hopeless_or_held_one
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "takes minutes; cargo xtask test --all runs it"]
+#[ignore = "takes minutes; cargo xtask test --only companions"]
 async fn a_refill_that_is_outbid_is_replaced_by_one_that_pays_more() {
     run(options(kas(50)), async |site| {
         site.node.leave_transactions_out(true);

@@ -61,7 +61,7 @@ async fn a_thief_who_races_the_lock_gets_at_most_the_stated_bound_and_the_owners
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "takes up to a minute; cargo xtask test --all runs it"]
+#[ignore = "takes up to a minute; cargo xtask test --only companions"]
 async fn a_thief_whom_nobody_notices_for_two_windows_gets_one_share_in_each() {
     let outcome = theft(2).await;
 
