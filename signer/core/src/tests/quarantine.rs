@@ -252,6 +252,25 @@ fn a_partial_that_is_asked_for_when_quarantine_begins_never_leaves() {
 }
 
 #[test]
+fn a_signer_approves_only_while_it_has_an_unused_promise_number() {
+    for (shown, refusals, approvals) in [(u64::MAX - 1, vec![], 1), (u64::MAX, vec![RefusalCode::Stopped], 0)]
+    {
+        let (mut signer, event) = quarantined();
+        let lost = proposal_from(&signer, &event, 20);
+        show_promise(&mut signer, 0, shown, &lost);
+        signer.take(Input::ReleaseQuarantine { reason: "the store is whole".to_owned() });
+        signer.restart();
+        let coins = [10, 20, 30].map(|kas| coin(&signer.group, kas as u8, kas));
+        signer.wallet(coins.to_vec());
+
+        let step = signer.hear(0, &propose(0, &proposal_from(&signer, &event, 10)));
+
+        assert_eq!((step.refusals(), rows(&step, Family::Approval)), (refusals, approvals));
+        assert_eq!(signer.coordinator.view().promise, u64::MAX);
+    }
+}
+
+#[test]
 fn an_administrator_releases_from_quarantine_and_it_is_remembered() {
     let (mut signer, event) = quarantined();
     signer.take(Input::ReleaseQuarantine { reason: "the store is whole".to_owned() });

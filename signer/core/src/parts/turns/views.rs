@@ -197,6 +197,13 @@ mod tests {
     }
 
     #[test]
+    fn the_timeout_reaches_even_the_highest_cap() {
+        let timing = Timing { view_timeout_cap: Millis(u64::MAX), ..TIMING };
+        let views = Views { failures: 200, ..waiting() };
+        assert_eq!(views.timeout(&group(3, 2, None), &timing), Millis(u64::MAX));
+    }
+
+    #[test]
     fn a_view_without_waiting_events_does_not_end() {
         assert_eq!(Views::default().deadline(&group(3, 2, None), &TIMING), None);
     }
