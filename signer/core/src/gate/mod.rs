@@ -55,6 +55,9 @@ impl<R: Rules> Facts<'_, R> {
         let (sweeps, migrates) = (kind == ProposalKind::Sweep, kind == ProposalKind::Migrate);
         let (code, detail) = if readiness.is_halted() {
             (RefusalCode::Stopped, "this signer is halted")
+        } else if self.promises.last == u64::MAX {
+            // An approval under a used number would overwrite a signing record.
+            (RefusalCode::Stopped, "this signer has no promise number left: its transport key may be stolen")
         } else if readiness.awaits_policy() {
             (RefusalCode::Starting, "the owners' policy is not confirmed at this signer, or cannot be read")
         } else if R::holds(Rule::Greeted) && !readiness.handshake_done {
