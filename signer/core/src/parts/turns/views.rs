@@ -65,7 +65,7 @@ impl Views {
             if timeout >= timing.view_timeout_cap.0 {
                 break;
             }
-            timeout += timeout / 2;
+            timeout = timeout.saturating_add(timeout / 2);
         }
         Millis(timeout.min(timing.view_timeout_cap.0))
     }
