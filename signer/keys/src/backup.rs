@@ -397,6 +397,17 @@ mod tests {
     }
 
     #[test]
+    fn a_backup_with_an_impossible_number_of_lanes_counts_as_changed() {
+        for lanes in [0, 1 << 29, u32::MAX] {
+            let argon2id =
+                Derivation { memory_kib: MEMORY_KIB, passes: PASSES, lanes, salt: "00".repeat(16) };
+            let keys = Encrypted { argon2id, nonce: "00".repeat(24), ciphertext: "00".repeat(32) };
+
+            assert!(matches!(keys.open("correct horse"), Err(BackupError::WrongPassphrase)), "{lanes}");
+        }
+    }
+
+    #[test]
     fn a_damaged_file_is_refused_without_showing_it() {
         let folder = tempfile::tempdir().unwrap();
         let file = folder.path().join("alpha.yaml");

@@ -149,6 +149,21 @@ mod tests {
     }
 
     #[tokio::test]
+    async fn books_that_reach_the_highest_daa_scores_are_sampled() {
+        let (mut chain, mut member) = (Chain::default(), Member::new());
+        for _ in 0..3 {
+            chain.deposit(10);
+        }
+        member.await_final(&mut chain).await;
+
+        for daa_score in [u64::MAX - 1, u64::MAX] {
+            member.books.state.send_modify(|state| state.checked.daa_score = daa_score);
+
+            assert_eq!(changes(&member, 2), [Some(10), Some(30)], "{daa_score}");
+        }
+    }
+
+    #[tokio::test]
     async fn a_gap_has_no_balance_however_few_points_there_are() {
         let (mut chain, mut member) = (Chain::default(), Member::new());
         chain.deposit(1_000);

@@ -166,6 +166,13 @@ mod tests {
     }
 
     #[test]
+    fn an_answer_has_no_limit_if_its_reach_is_beyond_the_highest_blue_score() {
+        assert_eq!(least_confirmations(u64::MAX, u64::MAX - REACH, REACH), None);
+        assert_eq!(least_confirmations(1_000, u64::MAX, REACH), None);
+        assert_eq!(least_confirmations(u64::MAX, 1_000, u64::MAX), None);
+    }
+
+    #[test]
     fn a_page_ends_before_the_block_with_which_it_would_hold_too_many_transactions() {
         let fitting = |counts: &[usize]| blocks_that_fit(counts.iter().copied());
 

@@ -64,6 +64,12 @@ impl Chain {
         TIME + self.tip + seconds
     }
 
+    /// Adds a block with the highest possible DAA score, as a faulty node may show it.
+    pub fn grow_to_the_highest_score(&mut self) {
+        self.tip = u64::MAX;
+        self.times.push((block_at(self.tip), Moment { daa_score: self.tip, time: TIME }));
+    }
+
     /// Takes the last block back, which has no transaction.
     pub fn undo_empty(&mut self) {
         self.undone.extend(self.times.pop().map(|(block, _)| block));

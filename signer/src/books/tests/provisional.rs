@@ -9,7 +9,7 @@ use super::{
     ALL,
     member::{Chain, DEPOSIT, Member, SETTLED, TIME, customers_coin},
 };
-use crate::books::{Bookmark, Listing, Place, Unlisted};
+use crate::books::{Bookmark, Listing, Moment, Place, State, Unlisted, rows};
 
 #[derive(Clone, Default)]
 struct Client {
@@ -297,6 +297,40 @@ async fn the_recent_blocks_of_format_1_are_read() {
         (Some(EventKey::from_bytes([0xaa; 32])), true)
     );
     assert_eq!(forwards(&member, 7), [(TransactionId::from_bytes([1; 32]), 3, 100)]);
+}
+
+#[tokio::test]
+async fn a_block_with_the_highest_daa_score_leaves_earlier_deposits_listed() {
+    let (mut chain, mut member, mut client) = (begun(), Member::new(), Client::default());
+    let forward = chain.forward(7, 0, 40);
+    let accepted = chain.tip;
+    member.follow(&chain).await;
+
+    chain.grow_to_the_highest_score();
+    // After a crash, the same block comes again.
+    member.note(&chain);
+    member.note(&chain);
+
+    client.catch_up(&member);
+    assert_eq!(client.amounts(), [40]);
+    assert_eq!(forwards(&member, 7), [(forward, 0, u64::MAX - accepted + 1)]);
+}
+
+#[tokio::test]
+async fn stored_books_with_a_gap_up_to_the_highest_daa_score_list_nothing_from_the_gap() {
+    let (mut chain, mut member) = (begun(), Member::new());
+    chain.forward(7, 0, 40);
+    chain.grow(SETTLED);
+    member.follow(&chain).await;
+    let mut state = State { through: Moment { daa_score: u64::MAX, time: TIME }, ..State::default() };
+    state.note_gap();
+    state.checked = state.through;
+
+    member.open_books(&format!("{} {}", hex::encode(rows::STATE), hex::encode(rows::encode(&state))));
+
+    let listing = Client::default().page(&member, 100);
+    assert_eq!((listing.items.len(), listing.next.position), (0, u64::MAX));
+    assert!(forwards(&member, 7).is_empty());
 }
 
 /// A chain with one block, so that a member has a copy of all blocks.

@@ -205,3 +205,19 @@ impl Rehearsal {
         AcceptedBlock { block: self.tip(), daa_score: self.daa_score, transactions }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::keys::test_keys::group;
+
+    #[test]
+    fn a_daa_score_after_which_nothing_can_become_final_is_refused() {
+        let daa_score = u64::MAX - group().depths().final_;
+
+        let begun =
+            Rehearsal::begin(&group(), Policy::default(), Records::default(), UnixSeconds(0), daa_score, &[]);
+
+        assert!(begun.is_err_and(|error| error.to_string().contains("too high")));
+    }
+}
