@@ -38,7 +38,7 @@ impl Books {
         let gaps: Vec<Gap> = state.gaps_between(Place::after(0), end.place()).collect();
         let (older, gaps) = gaps.split_at(gaps.len().saturating_sub(MAX_GAPS));
         let start = older.last().map_or(0, |gap| gap.to.daa_score + 1);
-        let (booked, is_sampled) = self.booked_within(start..end.daa_score + 1, most)?;
+        let (booked, is_sampled) = self.booked_within(start..end.daa_score.saturating_add(1), most)?;
         let mut marks = Vec::new();
         for (place, Booked { time, sum, .. }) in booked {
             marks.extend(state.balance(place, sum).map(|balance| (place, time, Some(balance))));
@@ -68,10 +68,11 @@ impl Books {
         if found.len() <= usize::from(most) {
             return Ok((found, false));
         }
-        let (first, steps) = (found[0].0.daa_score, u64::from(most));
+        let (first, steps) = (found[0].0.daa_score, u128::from(most));
         found.truncate(1);
         for step in 1..=steps {
-            found.extend(self.booked_up_to(Place::after(first + (last - first) * step / steps))?);
+            let distance = (u128::from(last - first) * step / steps) as u64;
+            found.extend(self.booked_up_to(Place::after(first + distance))?);
         }
         found.dedup_by_key(|(place, _)| *place);
         Ok((found, true))

@@ -125,7 +125,7 @@ impl Books {
         let reached =
             state.gaps.iter().filter(|gap| gap.from.time < time).map(|gap| match gap.to.time < time {
                 true => gap.to.place(),
-                false => Place::before(gap.from.daa_score + 1),
+                false => Place::before(gap.from.daa_score.saturating_add(1)),
             });
         Ok(reached.fold(earlier, Place::max))
     }

@@ -26,10 +26,10 @@ impl Books {
         limit: usize,
     ) -> Result<Option<Forwards>, BooksError> {
         let Some(Recent { snapshot, span, state }) = self.recent()? else { return Ok(None) };
-        let start = span.first.max(state.checked.daa_score + 1).max(after.map_or(0, |after| after.daa_score));
+        let start = span.first.max(state.first_unchecked()).max(after.map_or(0, |after| after.daa_score));
         let prefix = rows::forwards_of(account);
         let mut found = Forwards { deposits: Vec::new(), has_more: false, daa_score: span.last };
-        for row in snapshot.rows(rows::keys_at(&prefix, start..span.last + 1)) {
+        for row in snapshot.rows(rows::keys_at(&prefix, start..span.last.saturating_add(1))) {
             let (key, value) = row?;
             let place = key.get(prefix.len()..).and_then(Place::from_bytes).ok_or(BooksError::Unreadable)?;
             if Some(place) <= after {
@@ -46,7 +46,7 @@ impl Books {
                 Amount(amount),
                 UnixSeconds(time),
                 place.daa_score,
-                span.last + 1 - place.daa_score,
+                span.last - place.daa_score + 1,
             ));
         }
         Ok(Some(found))

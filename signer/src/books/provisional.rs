@@ -87,7 +87,7 @@ impl Books {
         let uncopied = recent.span.first.checked_sub(1).filter(|uncopied| *uncopied > checked);
         let after = after.unwrap_or_else(|| {
             let unknown = recent.state.gaps.last().map(|gap| gap.to.daa_score).max(uncopied);
-            let start = unknown.map_or(checked, |unknown| checked.max(unknown + delay));
+            let start = unknown.map_or(checked, |unknown| checked.max(unknown.saturating_add(delay)));
             Bookmark { position: start, floor: start, locator: Default::default() }
         });
         // The last block has the depth 1.
@@ -157,8 +157,8 @@ impl Books {
             Lane::Deposits => self.depths.deposit,
             Lane::Payments => self.depths.settled,
         };
-        let (delay, not_final) = (depth - self.least_depth(), recent.state.checked.daa_score + 1);
-        let (start, stop) = ((from + 1).saturating_sub(delay), (end + 1).saturating_sub(delay));
+        let (delay, not_final) = (depth - self.least_depth(), recent.state.first_unchecked());
+        let [start, stop] = [from, end].map(|position| position.saturating_add(1).saturating_sub(delay));
         let booked = recent.snapshot.rows(rows::keys_at(&[BOOKED], start..stop.min(not_final)));
         let booked = booked.map(move |row| -> Result<Due, BooksError> {
             let (key, value) = row?;

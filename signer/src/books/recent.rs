@@ -101,7 +101,7 @@ impl Books {
         };
         let (swept, mut changes) = (old.map_or(first, |old| old.swept.min(first)), Vec::new());
         let swept = delete(&snapshot, swept..first, SWEPT_AT_ONCE, &mut changes)?;
-        delete(&snapshot, replaced..end.daa_score + 1, usize::MAX, &mut changes)?;
+        delete(&snapshot, replaced..end.daa_score.saturating_add(1), usize::MAX, &mut changes)?;
         for (daa_score, block) in new_blocks(stretch, sightings, time) {
             changes
                 .extend(block.forwards(daa_score).map(|(key, forward)| (key, Some(rows::encode(&forward)))));
@@ -123,8 +123,14 @@ impl Recent<'_> {
 
     /// The last block up to a DAA score. It identifies the whole chain up to there.
     pub(super) fn block_at(&self, daa_score: u64) -> Result<Option<BlockId>, BooksError> {
-        let scores = self.span.first..daa_score.min(self.span.last) + 1;
-        Ok(last_block(&self.snapshot, scores)?.map(|(_, block)| block.id))
+        Ok(last_block(&self.snapshot, self.span.up_to(daa_score))?.map(|(_, block)| block.id))
+    }
+}
+
+impl Span {
+    /// Its DAA scores up to and with this one. The range never has `u64::MAX`, which only a faulty node shows.
+    fn up_to(self, daa_score: u64) -> Range<u64> {
+        self.first..daa_score.min(self.last).saturating_add(1)
     }
 }
 
@@ -134,15 +140,14 @@ fn parent_of(
     snapshot: &BookSnapshot,
     span: Span,
 ) -> Result<Option<(u64, Block)>, BooksError> {
-    let up_to = |daa_score: u64| span.first..daa_score.min(span.last) + 1;
     // After a crash the copy may be ahead of the core. Then it may lack the removed blocks, and have the new ones.
     if let Some((id, moment)) = stretch.joined.first()
-        && last_block(snapshot, up_to(moment.daa_score))?.is_some_and(|(_, block)| block.id == *id)
+        && last_block(snapshot, span.up_to(moment.daa_score))?.is_some_and(|(_, block)| block.id == *id)
     {
         return last_block(snapshot, span.first..moment.daa_score);
     }
     let removed = BTreeSet::from_iter(stretch.removed.iter().copied());
-    for (count, row) in snapshot.rows_back(keys(up_to(stretch.after))).enumerate() {
+    for (count, row) in snapshot.rows_back(keys(span.up_to(stretch.after))).enumerate() {
         let (daa_score, block) = read_block(row)?;
         if count == 0 && block.id != stretch.last {
             break;

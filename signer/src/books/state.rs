@@ -60,6 +60,11 @@ impl State {
         }
     }
 
+    /// The DAA score after the end of the feed.
+    pub(super) fn first_unchecked(&self) -> u64 {
+        self.checked.daa_score.saturating_add(1)
+    }
+
     /// The gaps that have a part after one place and up to another.
     pub(super) fn gaps_between(&self, after: Place, end: Place) -> impl Iterator<Item = Gap> {
         self.gaps.iter().copied().filter(move |gap| after < gap.to.place() && gap.from.place() < end)
