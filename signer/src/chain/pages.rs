@@ -64,7 +64,7 @@ impl Pages {
                     return Ok(Page { advance, is_last });
                 }
                 Err(error) if !is_unprintable(&error) => return Err(error),
-                Ok(_) | Err(_) => self.short_until = cursor.blue_score + BATCH,
+                Ok(_) | Err(_) => self.short_until = cursor.blue_score.saturating_add(BATCH),
             }
         }
         let mut reach = REACH;
@@ -76,7 +76,7 @@ impl Pages {
             if !advance.joined.is_empty() || least.is_none() {
                 return Ok(Page { advance, is_last: least.is_none() });
             }
-            reach *= 2;
+            reach = reach.saturating_mul(2);
         }
     }
 }
@@ -143,7 +143,7 @@ async fn sink_blue_score(line: &Line) -> Result<u64, NodeError> {
 /// last block by more than this count.
 fn least_confirmations(sink: u64, cursor: u64, reach: u64) -> Option<u64> {
     // For the node, 0 means the same as no count.
-    sink.checked_sub(cursor + reach + 1).filter(|least| *least > 0)
+    sink.checked_sub(cursor)?.checked_sub(reach)?.checked_sub(1).filter(|least| *least > 0)
 }
 
 #[cfg(test)]
