@@ -61,6 +61,10 @@ pub(crate) fn cipher(
     salt: &[u8],
     [memory_kib, passes, lanes]: [u32; 3],
 ) -> Option<XChaCha20Poly1305> {
+    // The library multiplies the number of lanes before it checks that number.
+    if lanes > Params::MAX_P_COST {
+        return None;
+    }
     let params = Params::new(memory_kib, passes, lanes, Some(32)).ok()?;
     let mut key = Zeroizing::new([0; 32]);
     Argon2::new(Algorithm::Argon2id, Version::V0x13, params)
