@@ -53,6 +53,12 @@ impl Rehearsal {
         let group =
             Group::new(network, SignatureScheme::Schnorr, 1, None, members, like.depths(), like.dust())
                 .context("could not create a one-member group for the replay")?;
+        // High enough for the group's coins to be final.
+        let daa_score = daa_score.max(group.depths().final_.saturating_mul(2));
+        Self::depths(&group)
+            .into_iter()
+            .try_fold(daa_score, |score, depth| score.checked_add(depth)?.checked_add(1))
+            .context("the DAA score or the group's depths are too high for a payment to become final")?;
         let now = Now { monotonic: Millis(0), utc: now };
         let timing = Timing {
             view_timeout: Millis(1_000),
@@ -70,8 +76,6 @@ impl Rehearsal {
             now,
         );
         let (answers, signed) = (VecDeque::new(), Vec::new());
-        // High enough for the group's coins to be final.
-        let daa_score = daa_score.max(group.depths().final_.saturating_mul(2));
         let mut rehearsal = Self { group, key, core, now, daa_score, answers, signed };
         rehearsal.perform(step);
         // The core trusts a new store only if the wallet is empty at first.
@@ -86,13 +90,18 @@ impl Rehearsal {
         let intake = self.core.intake(&event, self.now);
         self.take(Input::Event(event));
         self.wait();
-        for depth in [0, self.group.depths().settled, self.group.depths().final_] {
+        for depth in Self::depths(&self.group) {
             let accepted = std::mem::take(&mut self.signed);
             let block = (!accepted.is_empty()).then(|| self.block(&accepted));
             self.daa_score += depth + 1;
             self.take(Input::Chain(self.chain(block.into_iter().collect())));
         }
         intake
+    }
+
+    /// During a payment, the chain grows beyond each of these depths in turn.
+    fn depths(group: &Group) -> [u64; 3] {
+        [0, group.depths().settled, group.depths().final_]
     }
 
     /// Lets time pass until something is signed, because a payment may wait for others to share its transaction.
