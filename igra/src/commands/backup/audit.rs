@@ -65,3 +65,33 @@ fn file_name(head: &AuditHeader) -> String {
     let hash = String::from_iter(head.hash.chars().filter(char::is_ascii_hexdigit).take(16));
     format!("audit.{:012}.{hash}.jsonl.gz", head.entry)
 }
+
+#[cfg(test)]
+mod tests {
+    use axum::Router;
+    use igra_api::client::Url;
+    use tokio::{net::TcpListener, task::JoinSet};
+
+    use super::*;
+
+    #[tokio::test]
+    async fn an_entry_with_the_highest_number_is_saved_and_counts_once() {
+        const PAGE: &str = r#"{"member": "alpha", "next": 1, "entries": [
+            {"text": "", "line": {"entry": 18446744073709551615, "hash": "ab", "fact": "approved"}}]}"#;
+        let (listener, mut server) = (TcpListener::bind("127.0.0.1:0").await.unwrap(), JoinSet::new());
+        let url: Url = format!("http://{}", listener.local_addr().unwrap()).parse().unwrap();
+        let router: Router = Router::new().fallback(|| async { PAGE });
+        server.spawn(async { axum::serve(listener, router).await.unwrap() });
+        let mut signer = Signer::at(&url, None, None);
+        signer.member = "alpha".to_owned();
+        let folder = tempfile::tempdir().unwrap();
+        let place = Place::open(folder.path().to_str().unwrap(), "group").unwrap();
+
+        let first = save(&place, &mut signer, "first", &Progress::new()).await.unwrap();
+        let second = save(&place, &mut signer, "second", &Progress::new()).await.unwrap();
+
+        assert_eq!((first, second), (1, 0));
+        let (_, files) = place.list("audit/alpha/first").await.unwrap();
+        assert_eq!(files, ["audit.18446744073709551615.ab.jsonl.gz"]);
+    }
+}

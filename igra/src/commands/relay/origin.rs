@@ -247,4 +247,16 @@ mod tests {
         assert!(shown("slow down").contains("slow down"));
         assert!(!shown("<html>/secret-key</html>").contains("secret-key"));
     }
+
+    #[test]
+    fn a_block_number_that_no_chain_reaches_is_refused() {
+        let read = |number: u64| {
+            let hash = HexBytes([1_u8; 32]);
+            let block = json!({"number": format!("{number:#x}"), "timestamp": "0x1", "hash": hash});
+            serde_json::from_value::<Block>(block).ok().map(|block| block.number)
+        };
+
+        assert_eq!(read(u64::MAX / 2), Some(u64::MAX / 2));
+        assert_eq!([read(u64::MAX / 2 + 1), read(u64::MAX)], [None, None]);
+    }
 }

@@ -239,4 +239,11 @@ mod tests {
         assert_eq!(time_left(60_000, 59_400, REPORT_EVERY), "about 1h 40m left");
         assert!(time_left(60_000, 60_001, REPORT_EVERY).contains("not catching up"));
     }
+
+    #[test]
+    fn an_endless_backlog_takes_the_longest_time() {
+        let longest = humantime::format_duration(Duration::from_secs(u64::MAX));
+
+        assert_eq!(time_left(u64::MAX / 2, u64::MAX / 2 - 1, REPORT_EVERY), format!("about {longest} left"));
+    }
 }
