@@ -117,11 +117,7 @@ impl Statement {
         }
         // Without --to, a member that has stood still for a week knows the whole of a period that is a week shorter.
         let latest = coverages.iter().map(|coverage| coverage.head.to).max().unwrap_or(0);
-        let unknown = |Coverage { head, .. }: &Coverage| {
-            let seconds: u64 = head.unaccounted.iter().map(|gap| gap.to.0 - gap.from.0 + 1).sum();
-            seconds + (latest - head.to)
-        };
-        coverages.sort_by_key(unknown);
+        coverages.sort_by_key(|it| unknown_seconds(&it.head.unaccounted, latest - it.head.to));
         let mut coverages = coverages.into_iter();
         let best = coverages.next().with_context(|| match &self.member {
             Some(member) => format!("no member named {member} responds"),
@@ -154,6 +150,11 @@ impl Format {
             }
         }
     }
+}
+
+/// How much of the period a member cannot account for.
+fn unknown_seconds(gaps: &[FeedGap], behind_seconds: u64) -> u64 {
+    gaps.iter().map(|gap| gap.to.0 - gap.from.0 + 1).sum::<u64>() + behind_seconds
 }
 
 /// Says which part of the period the member cannot account for, and what to do.
@@ -233,6 +234,8 @@ fn is_closed_pipe(error: &anyhow::Error) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use igra_core::UnixSeconds;
+
     use super::*;
 
     #[test]
@@ -249,5 +252,14 @@ mod tests {
         assert_eq!(Format::choose(Some(Format::Xlsx), None, false).ok(), Some(Format::Xlsx));
         assert!(Format::choose(Some(Format::Xlsx), None, true).is_err());
         assert_eq!(Format::choose(None, None, true).ok(), Some(Format::Csv));
+    }
+
+    #[test]
+    fn endless_and_reversed_gaps_count_against_a_member() {
+        let gap = |from, to| FeedGap::new(UnixSeconds(from), UnixSeconds(to));
+
+        assert_eq!(unknown_seconds(&[gap(10, 19), gap(30, 30)], 5), 16);
+        assert_eq!(unknown_seconds(&[gap(19, 10)], 0), 10);
+        assert_eq!(unknown_seconds(&[gap(0, u64::MAX), gap(1, 2)], 5), u64::MAX);
     }
 }

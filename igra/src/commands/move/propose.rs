@@ -60,9 +60,25 @@ pub async fn draft(old: &ClusterGroup, address: &str, members: &[GroupAnswer]) -
     (draft.metadata.namespace, draft.spec.successor) =
         (Some(old.cluster.namespace.clone()), Some(address.to_owned()));
     let rules = rules_of(&draft.spec)?;
-    let serial = now().max(last.binding().serial + 1);
+    let serial = next_serial(last.binding().serial, now())?;
     let signed =
         SignedPolicy::new(Binding { serial, ..last.binding().clone() }, &rules, last.owners().clone());
     file::write(&file, &signed, Some(serde_yaml::to_value(draft)?))?;
     Ok(Some(file))
+}
+
+fn next_serial(last: u64, now: u64) -> Result<u64> {
+    Ok(now.max(last + 1))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_draft_has_a_higher_serial_than_the_last_policy_or_is_refused() {
+        let serials = [5, 100, u64::MAX].map(|last| next_serial(last, 100).ok());
+
+        assert_eq!(serials, [Some(100), Some(101), None]);
+    }
 }

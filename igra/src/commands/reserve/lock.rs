@@ -87,7 +87,7 @@ impl Lock {
         loop {
             match race.round(node, &progress).await {
                 Ok(Round { pending: 0, daa_score }) => {
-                    if daa_score >= *empty_since.get_or_insert(daa_score) + EMPTY_DAA {
+                    if is_confirmed(*empty_since.get_or_insert(daa_score), daa_score) {
                         return true;
                     }
                     progress.doing("checking that the reserve stays locked");
@@ -132,6 +132,10 @@ impl Lock {
     }
 }
 
+fn is_confirmed(empty_since: u64, daa_score: u64) -> bool {
+    daa_score >= empty_since + EMPTY_DAA
+}
+
 fn warn(reserve: &Reserve, funds: &Funds, left: &Locks) {
     let progress = Progress::new();
     if !left.too_small.is_empty() {
@@ -151,5 +155,18 @@ fn warn(reserve: &Reserve, funds: &Funds, left: &Locks) {
             "a recovery by fewer owners is possible {}. To prevent it, empty the cold address with `igra reserve take`",
             describe::when(daa_score, funds.daa_score)
         ));
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_lock_is_confirmed_only_when_the_daa_score_has_advanced() {
+        assert!(is_confirmed(100, 100 + EMPTY_DAA));
+        assert!(!is_confirmed(100, 99 + EMPTY_DAA));
+        assert!(!is_confirmed(100, 99));
+        assert!(!is_confirmed(u64::MAX, u64::MAX));
     }
 }
