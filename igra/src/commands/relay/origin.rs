@@ -25,6 +25,8 @@ const LATEST_DISPATCHED_ID: &str = "0x134fbb4f";
 /// Some providers refuse too many calls in the same way as an old block.
 const TRIES: u8 = 4;
 const MAX_ANSWER_BYTES: usize = 16 * 1024 * 1024;
+/// No chain gets this far, and the scanner can add any range of blocks to it.
+const MAX_BLOCK_NUMBER: u64 = u64::MAX / 2;
 
 pub struct Origin {
     client: reqwest::Client,
@@ -62,7 +64,7 @@ pub struct Log {
 
 #[derive(Clone, Copy, Debug, Deserialize)]
 pub struct Block {
-    #[serde(deserialize_with = "quantity")]
+    #[serde(deserialize_with = "block_number")]
     pub number: u64,
     #[serde(deserialize_with = "quantity")]
     pub timestamp: u64,
@@ -223,6 +225,14 @@ fn reason(body: &[u8]) -> String {
     };
     let text = text.trim().trim_end_matches('.');
     String::from(if text.is_empty() || text.starts_with('<') { "it gives no reason" } else { text })
+}
+
+fn block_number<'de, D: Deserializer<'de>>(deserializer: D) -> Result<u64, D::Error> {
+    let number = quantity(deserializer)?;
+    if number > MAX_BLOCK_NUMBER {
+        return Err(serde::de::Error::custom(format!("the block number {number} is too large")));
+    }
+    Ok(number)
 }
 
 fn quantity<'de, D: Deserializer<'de>>(deserializer: D) -> Result<u64, D::Error> {

@@ -222,7 +222,8 @@ impl Scanner {
 fn time_left(before: u64, behind: u64, elapsed: Duration) -> String {
     match behind.saturating_mul(elapsed.as_secs()).checked_div(before.saturating_sub(behind)) {
         Some(seconds) => {
-            format!("about {} left", humantime::format_duration(Duration::from_secs(seconds / 60 * 60 + 60)))
+            let rounded = Duration::from_secs((seconds / 60 * 60).saturating_add(60));
+            format!("about {} left", humantime::format_duration(rounded))
         }
         None => "the relayer is not catching up. Raise --calls-per-second, or use a node that allows larger \
                  ranges of blocks"
