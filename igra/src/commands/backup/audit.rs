@@ -24,15 +24,17 @@ pub async fn save(place: &Place, signer: &mut Signer, backup: &str, progress: &P
         Some(found) => found,
         None => (format!("audit/{}/{backup}", signer.member), 0),
     };
-    let (mut after, mut has_more) = (saved, true);
+    let (mut after, mut has_more, mut count) = (saved, true, 0_u64);
     while has_more {
         let mut lines = BufWriter::new(GzEncoder::new(temporary_file()?, Compression::fast()));
-        let (full, mut last) = (after + ENTRIES_IN_FILE, None);
-        while has_more && after < full {
+        let (start, mut last) = (after, None);
+        while has_more && after - start < ENTRIES_IN_FILE {
             let AuditPage { entries, next, .. } =
                 signer.call_gently(routes::AUDIT, &AuditQuery::new(after)).await?;
             entries.iter().try_for_each(|entry| writeln!(lines, "{}", entry.line))?;
             let head = entries.last().map(AuditItem::head).transpose()?.filter(|head| head.entry > after);
+            // The member chooses the numbers, so their difference is not a count.
+            count += if head.is_some() { entries.len() as u64 } else { 0 };
             has_more = next.is_some() && head.is_some();
             after = head.as_ref().map_or(after, |head| head.entry);
             last = head.or(last);
@@ -43,7 +45,7 @@ pub async fn save(place: &Place, signer: &mut Signer, backup: &str, progress: &P
             place.put(&format!("{folder}/{}", file_name(&last)), &file).await?;
         }
     }
-    Ok(after - saved)
+    Ok(count)
 }
 
 /// The newest folder of the member's log and its last entry, if the log is still the same.
