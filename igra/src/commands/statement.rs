@@ -154,7 +154,8 @@ impl Format {
 
 /// How much of the period a member cannot account for.
 fn unknown_seconds(gaps: &[FeedGap], behind_seconds: u64) -> u64 {
-    gaps.iter().map(|gap| gap.to.0 - gap.from.0 + 1).sum::<u64>() + behind_seconds
+    let lengths = gaps.iter().map(|gap| gap.to.0.abs_diff(gap.from.0).saturating_add(1));
+    lengths.fold(behind_seconds, u64::saturating_add)
 }
 
 /// Says which part of the period the member cannot account for, and what to do.
