@@ -133,7 +133,7 @@ impl Lock {
 }
 
 fn is_confirmed(empty_since: u64, daa_score: u64) -> bool {
-    daa_score >= empty_since + EMPTY_DAA
+    daa_score.saturating_sub(empty_since) >= EMPTY_DAA
 }
 
 fn warn(reserve: &Reserve, funds: &Funds, left: &Locks) {
