@@ -68,7 +68,10 @@ pub async fn draft(old: &ClusterGroup, address: &str, members: &[GroupAnswer]) -
 }
 
 fn next_serial(last: u64, now: u64) -> Result<u64> {
-    Ok(now.max(last + 1))
+    let next = last
+        .checked_add(1)
+        .context("the signed policy has the highest possible serial, so no policy can follow it")?;
+    Ok(now.max(next))
 }
 
 #[cfg(test)]
