@@ -21,11 +21,12 @@ struct Arguments {
     exact: bool,
     #[arg(long)]
     list: bool,
-    /// No case is ignored, so this selects none.
     #[arg(long)]
     ignored: bool,
+    #[arg(long)]
+    include_ignored: bool,
     /// Has no effect.
-    #[arg(long = "include-ignored", short = 'q', aliases = ["nocapture", "no-capture", "show-output", "quiet"])]
+    #[arg(long = "quiet", short = 'q', aliases = ["nocapture", "no-capture", "show-output"])]
     _flag: bool,
     /// Has no effect.
     #[arg(long = "test-threads", aliases = ["format", "color"])]
@@ -34,8 +35,14 @@ struct Arguments {
 
 fn main() -> ExitCode {
     let arguments = Arguments::parse();
-    let named = cases::all().into_iter().map(|(name, case)| (format!("api_server::{name}"), case));
-    let chosen = Vec::from_iter(named.filter(|(name, _)| arguments.select(name)));
+    let mut chosen = if arguments.ignored { Vec::new() } else { arguments.choose(cases::all()) };
+    for (name, case) in arguments.choose(cases::long_cases()) {
+        if arguments.list || arguments.ignored || arguments.include_ignored {
+            chosen.push((name, case));
+        } else {
+            println!("test {name} ... ignored, takes minutes; cargo xtask test --only long-tests");
+        }
+    }
     if arguments.list || chosen.is_empty() {
         chosen.iter().for_each(|(name, _)| println!("{name}: test"));
         return ExitCode::SUCCESS;
@@ -78,9 +85,14 @@ async fn run(chosen: Vec<(String, cases::Case)>) -> Result<bool> {
 }
 
 impl Arguments {
+    fn choose(&self, cases: Vec<(&str, cases::Case)>) -> Vec<(String, cases::Case)> {
+        let named = cases.into_iter().map(|(name, case)| (format!("api_server::{name}"), case));
+        named.filter(|(name, _)| self.select(name)).collect()
+    }
+
     fn select(&self, name: &str) -> bool {
         let matches = |filter: &String| if self.exact { name == filter } else { name.contains(filter) };
         let is_named = self.filters.is_empty() || self.filters.iter().any(matches);
-        is_named && !self.ignored && !self.skip.iter().any(matches)
+        is_named && !self.skip.iter().any(matches)
     }
 }

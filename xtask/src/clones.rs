@@ -44,9 +44,11 @@ fn try_reserve(places: &Places) -> Result<Option<File>> {
     let is_ours = || last_clone(places).as_deref() == Some(&own);
     let lock = places::open_lock(&file)?;
     if !is_ours() && places::is_taken(lock.try_lock(), &file)? {
+        if let Some(other) = last_clone(places) {
+            say(format!("the last build was from {other}, so Igra's own crates are compiled again"));
+        }
         // A new directory has only the lock.
         if fs::read_dir(&places.target)?.count() > 1 {
-            say("the last build was from another clone, so Igra's own crates are compiled again");
             outdate_build(places)?;
         }
         places::write(&places.target.join("clone"), own.as_bytes())?;

@@ -28,8 +28,7 @@ impl Coverage {
     /// # Errors
     /// The tests could not be built, or one failed.
     pub fn run(self, places: &Places) -> Result<()> {
-        setup::provide_packages(places, Scope::Build)?;
-        let tools = setup::provide_kubernetes(places, Scope::Build)?;
+        let tools = setup::setup(places, Scope::Build)?;
         let program = setup::provide_llvm_cov(places)?;
         let llvm_cov = |arguments: &[&str]| -> Command {
             // cargo-llvm-cov calls cargo, so it needs the same environment as our cargo commands.
@@ -44,15 +43,18 @@ impl Coverage {
             }
             llvm_cov
         };
-        let mut tests = llvm_cov(&["--no-report", "--locked", "--no-fail-fast"]);
         // By default, cargo would run only the quick tier.
-        match &self.package {
-            Some(package) => tests.args(["--package", package]).args(all_tests_of(places, package)?),
-            None => tests.args(["--workspace", "--lib", "--bins", "--test=*"]),
+        let targets = match &self.package {
+            Some(package) => [vec!["--package", package], all_tests_of(places, package)?].concat(),
+            None => vec!["--workspace", "--lib", "--bins", "--test=*"],
         };
         // Examples are not built here, so the tests that run them are left out.
-        tests.args(["--", "--skip", "prints_what_its_head_says"]);
-        streamed(tests.env("KUBEBUILDER_ASSETS", &tools.kubernetes))?;
+        for filter in [["--skip", "prints_what_its_head_says"], ["--ignored", "page::tests::browser::"]] {
+            let mut tests = llvm_cov(&["--no-report", "--locked", "--no-fail-fast"]);
+            streamed(
+                tests.args(&targets).arg("--").args(filter).env("KUBEBUILDER_ASSETS", &tools.kubernetes),
+            )?;
+        }
         streamed(&mut llvm_cov(&["report", "--ignore-filename-regex", NOT_SHIPPED]))?;
         let pages = places.target.join("coverage");
         let mut report =

@@ -61,7 +61,7 @@ impl Places {
     /// # Errors
     /// The folder cannot be created.
     pub fn logs(&self) -> Result<PathBuf> {
-        made(self.cache.join("logs"))
+        made(self.target.join("logs"))
     }
 
     /// An empty folder for unfinished work. It is on the same file system as the finished work, so that a rename can

@@ -135,7 +135,16 @@ pub fn run_on_new_cluster(places: &Places, tools: &Tools, e2e: &E2e) -> Result<(
     say("images loaded");
     let mut arguments = vec![if stage.earlier.is_some() { "upgrade" } else { "test" }];
     arguments.extend(e2e.selection());
-    run_on(places, tools, &cluster, &stage, &arguments)
+    let (done, logs) = (run_on(places, tools, &cluster, &stage, &arguments), cluster.logs());
+    drop((second, cluster));
+    // The next suite's cluster would delete them.
+    if let Some(suite) = e2e.suite.filter(|_| done.is_err()) {
+        let kept = places::made(places.cache.join("failed"))?.join(suite);
+        places::remove(&kept)?;
+        fs::rename(logs, &kept)?;
+        say(format!("the cluster's logs were moved to {}", kept.display()));
+    }
+    done
 }
 
 /// Starts a cluster, and makes the images meanwhile.

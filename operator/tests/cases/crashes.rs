@@ -23,18 +23,16 @@ use crate::{
 };
 
 pub fn cases() -> Vec<(&'static str, Case)> {
-    let mut cases: Vec<(&'static str, Case)> = vec![
+    vec![
         ("a_crash_after_every_write_leaves_the_same_objects", |stage| Box::pin(after_every_write(stage))),
         ("a_leader_that_is_cut_off_stops_before_a_standby_begins", |stage| Box::pin(cut_off(stage))),
         ("a_leader_keeps_its_lease_after_a_write_conflict", |stage| Box::pin(conflict(stage))),
-    ];
-    // This one takes minutes.
-    if std::env::args().any(|argument| argument == "--include-ignored") {
-        cases.push(("a_crash_at_any_request_leaves_the_same_objects", |stage| {
-            Box::pin(at_each_request(stage))
-        }));
-    }
-    cases
+    ]
+}
+
+/// The cases that take minutes.
+pub fn long_cases() -> Vec<(&'static str, Case)> {
+    vec![("a_crash_at_any_request_leaves_the_same_objects", |stage| Box::pin(at_each_request(stage)))]
 }
 
 async fn after_every_write(stage: &Stage) -> Result<()> {

@@ -23,6 +23,7 @@ mod unreadable;
 use std::{fmt::Debug, future::Future, pin::Pin, time::Instant};
 
 use anyhow::{Context, Result, bail};
+pub use crashes::long_cases;
 use igra_crds::{GroupPolicy, SignerGroup, definitions};
 use igra_operator::SignerImages;
 use k8s_openapi::{
@@ -42,7 +43,7 @@ use crate::{
 
 pub type Case = for<'a> fn(&'a Stage) -> Pin<Box<dyn Future<Output = Result<()>> + 'a>>;
 
-/// All cases by name, in the order in which they run.
+/// All cases but the long ones, by name, in the order in which they run.
 pub fn all() -> Vec<(&'static str, Case)> {
     let mut cases = refusals::cases();
     cases.extend(fleet::cases());

@@ -5,7 +5,7 @@ mod table;
 use anyhow::{Result, ensure};
 use clap::Args;
 use serde_json::json;
-use table::{BENCHMARK, Need, PAYMENT, SCENARIOS, Scenario};
+use table::{BENCHMARK, CLUSTER, Need, SMOKE, Scenario};
 
 use crate::{environment::Environment, progress::Progress, stage::Stage};
 
@@ -65,7 +65,7 @@ impl Selection {
             (Some(part), _) => scenario.name.contains(part),
             (None, Some(suite)) => scenario.suite == suite,
             (None, None) if self.all => scenario.suite != BENCHMARK,
-            (None, None) => [PAYMENT, SCENARIOS].contains(&scenario.suite),
+            (None, None) => [SMOKE, CLUSTER].contains(&scenario.suite),
         }));
         ensure!(
             !selected.is_empty(),

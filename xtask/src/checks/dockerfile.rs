@@ -27,7 +27,7 @@ const COMMIT: &str = "from-the-dockerfile";
 /// Compiles the locked RocksDB as the Dockerfile would, and keeps the archive for [`check`].
 pub fn rocksdb(bench: &Bench) -> Result<Report> {
     const IMAGE: &str = "igra.dev/sources:compiled";
-    let (places, store) = (bench.places, prepare(bench.places)?);
+    let (places, (store, _lock)) = (bench.places, prepare(bench.places)?);
     // In a shared folder, the two suites would outdate each other's builds.
     let (target, compiled) = (places.target.join("rocksdb"), compiled_rocksdb(places)?);
     let volumes = volumes(&target)?;
@@ -51,7 +51,7 @@ pub fn rocksdb(bench: &Bench) -> Result<Report> {
 }
 
 pub fn check(bench: &Bench) -> Result<Report> {
-    let (places, store) = (bench.places, prepare(bench.places)?);
+    let (places, (store, _lock)) = (bench.places, prepare(bench.places)?);
     let mut volumes = volumes(&places.target.join("dockerfile"))?;
     let archive = Some(compiled_rocksdb(places)?).filter(|it| it.exists()).or(setup::rocksdb_folder(places));
     if let Some(folder) = &archive {
@@ -83,9 +83,11 @@ pub fn check(bench: &Bench) -> Result<Report> {
         .map_or(Report::Passed, |folder| Report::Counted(format!("with RocksDB from {}", folder.display()))))
 }
 
-fn prepare(places: &Places) -> Result<ImageStore> {
+/// The lock keeps other clones from building images with the same names.
+fn prepare(places: &Places) -> Result<(ImageStore, fs::File)> {
+    let lock = places::lock_waiting(&places.cache.join("builder.lock"))?;
     output(&mut workspace::cargo(places, &["fetch", "--locked"]))?;
-    setup::provide_builder(places)
+    Ok((setup::provide_builder(places)?, lock))
 }
 
 fn compiled_rocksdb(places: &Places) -> Result<PathBuf> {

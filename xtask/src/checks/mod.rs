@@ -45,6 +45,12 @@ pub struct Bench<'a> {
     pub programs: &'a [TestProgram],
 }
 
+impl Bench<'_> {
+    fn missing_for(&self, step: &Step) -> impl Iterator<Item = &Missing> {
+        self.missing.iter().filter(|missing| step.tools.contains(&missing.tool))
+    }
+}
+
 type Outcomes = Vec<(&'static str, Outcome)>;
 
 impl Test {
@@ -131,7 +137,7 @@ fn run(step: &Step, bench: &Bench, passed: Option<&Passed>) -> Result<Outcome> {
     let started = Instant::now();
     let (report, outcome) = timed(step.name, started, || match step.work {
         Work::Check(check) => check(bench),
-        Work::Tests(sharing) => test_runner::run(bench, step.name, sharing),
+        Work::Tests(sharing) => test_runner::run(bench, step, sharing),
         Work::Scenarios => steps::scenarios(bench, step.name),
     })?;
     let ok = |note: &str, tests: usize| {
@@ -146,7 +152,7 @@ fn run(step: &Step, bench: &Bench, passed: Option<&Passed>) -> Result<Outcome> {
         None => outcome,
     };
     if let Some(passed) = passed {
-        let is_whole = !bench.missing.iter().any(|missing| step.tools.contains(&missing.tool));
+        let is_whole = bench.missing_for(step).next().is_none();
         passed.record(step.name, is_whole && matches!(outcome, Outcome::Passed(..)))?;
     }
     Ok(outcome)

@@ -35,13 +35,13 @@ pub const ROUNDS: &[(Tier, &[Step])] = &[
                 Sharing::Programs,
             )
             .after(Build::QuickTests),
-            scenarios("payment", "an installation and a payment on a cluster").on(Lane::Kubernetes),
+            scenarios("smoke", "an installation and a payment on a cluster").on(Lane::Kubernetes),
         ],
     ),
     (
         Tier::Gate,
         &[
-            scenarios("scenarios", "the short scenarios on a cluster").on(Lane::Kubernetes),
+            scenarios("cluster", "the short scenarios on a cluster").on(Lane::Kubernetes),
             spare("tiers", "each test is in exactly one tier", tiers::check).after(Build::Everything),
             spare("crates", "no second copy of a large crate, no unused crate", steps::crates),
             spare("ruff", "no warnings in Python scripts", steps::ruff),
@@ -82,7 +82,7 @@ pub const ROUNDS: &[(Tier, &[Step])] = &[
             )
             .with(&[NODE, SCRIPTS]),
             tests("long-tests", "all other long tests, and those with Vault", Sharing::Computing)
-                .with(&[NODE, SCRIPTS]),
+                .with(&[KUBERNETES, NODE, SCRIPTS]),
             scenarios("lifecycle", "Vault, the production sample, and the life of a group"),
             scenarios("recovery", "lost groups, and a list of 10 000 payments"),
             scenarios("moves", "moves to a successor, also with a reserve"),

@@ -7,6 +7,7 @@ use anyhow::{Result, bail, ensure};
 use super::{
     Bench,
     steps::Report,
+    table::Step,
     test_programs::{RustTest, TestProgram},
 };
 use crate::{
@@ -35,12 +36,11 @@ struct Job<'a> {
 
 type Variables = Vec<(&'static str, OsString)>;
 
-pub fn run(bench: &Bench, step: &str, sharing: Sharing) -> Result<Report> {
+pub fn run(bench: &Bench, step: &Step, sharing: Sharing) -> Result<Report> {
+    let (skipped, step) = (Vec::from_iter(bench.missing_for(step).flat_map(|tool| tool.tests)), step.name);
     let mut jobs = jobs(bench, step, sharing)?;
     ensure!(!jobs.is_empty(), "no test belongs to this step");
-    let lacks_tool = |test: &RustTest| {
-        bench.missing.iter().flat_map(|tool| tool.tests).any(|part| test.name.contains(part))
-    };
+    let lacks_tool = |test: &RustTest| skipped.iter().any(|part| test.name.contains(*part));
     jobs.iter_mut().for_each(|job| job.tests.retain(|test| !lacks_tool(test)));
     jobs.retain(|job| !job.tests.is_empty());
     if jobs.is_empty() {

@@ -12,14 +12,14 @@ use crate::{
 
 #[test]
 fn the_two_commands_of_ci_run_each_step_of_the_gate_once() {
-    assert_eq!(selected(""), ["format", "unit", "payment"]);
+    assert_eq!(selected(""), ["format", "unit", "smoke"]);
     assert_eq!([selected(""), selected("--ci --without-quick")].concat(), selected("--ci"));
     assert_eq!(selected("--all").len(), table::steps().count());
 }
 
 #[test]
 fn a_family_includes_its_long_suites_only_with_all() {
-    assert_eq!(selected("--only end-to-end"), ["payment", "scenarios"]);
+    assert_eq!(selected("--only end-to-end"), ["smoke", "cluster"]);
     assert_eq!(selected("--only tests"), ["unit", "doc-tests", "simulations", "integration"]);
     assert_eq!(selected("--only tests --all")[4..], ["companions", "long-tests"]);
     assert_eq!(selected("--only moves,ruff"), ["ruff", "moves"]);
@@ -71,6 +71,14 @@ fn tests_that_cargo_leaves_out_are_noticed() {
 
     assert!(in_library.to_string().contains("src/inner.rs"), "{in_library}");
     assert_eq!(in_program.to_string(), "no step runs the test lost of tests/slow.rs");
+}
+
+#[test]
+fn a_test_program_that_cargo_overlooks_is_noticed() {
+    let manifest = format!("{SAMPLE_MANIFEST}autotests = false");
+    let (_folder, places) = sample(&[("Cargo.toml", &manifest), ("src/lib.rs", ""), ("tests/new.rs", "")]);
+
+    assert!(tiers::no_test_is_left_unbuilt(&places).unwrap_err().to_string().contains("tests/new.rs"));
 }
 
 #[test]

@@ -42,9 +42,16 @@ pub fn check(bench: &Bench) -> Result<Report> {
     Ok(Report::Counted(format!("{quick} quick tests, {gate} more in the gate, {long} in long suites")))
 }
 
-/// With `test = false`, cargo never compiles the tests inside a library or a program.
+/// With `test = false`, cargo never compiles the tests inside a library or a program. With `autotests = false`, it
+/// overlooks new test programs.
 pub fn no_test_is_left_unbuilt(places: &Places) -> Result<()> {
     let targets = workspace::targets(places)?;
+    for entry in targets.iter().flat_map(|target| target.package.join("tests").read_dir()).flatten() {
+        let file = entry?.path();
+        let is_overlooked =
+            file.extension().is_some_and(|it| it == "rs") && targets.iter().all(|it| it.source != file);
+        ensure!(!is_overlooked, "no step runs {}: add it as [[test]] to Cargo.toml", file.display());
+    }
     for target in
         targets.iter().filter(|target| ["lib", "bin"].contains(&target.kind.as_str()) && !target.is_tested)
     {

@@ -24,6 +24,7 @@ pub fn run(places: &Places, tools: &Tools, packages: &Path) -> Result<()> {
     ensure!(images.len() == 2, advice());
     let from_git = install_from_git(places)?;
     let s3_server = Some(setup::provide_s3_server(places)?);
+    setup::provide_base_image(places)?;
     let cluster = Cluster::up(places, tools, "test")?;
     // This cluster can reach no registry.
     images.iter().try_for_each(|image| cluster.import(image))?;

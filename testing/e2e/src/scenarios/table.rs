@@ -12,8 +12,8 @@ use crate::{
 };
 
 // Each suite is the step of `cargo xtask test` with the same name.
-pub const PAYMENT: &str = "payment";
-pub const SCENARIOS: &str = "scenarios";
+pub const SMOKE: &str = "smoke";
+pub const CLUSTER: &str = "cluster";
 const LIFECYCLE: &str = "lifecycle";
 const RECOVERY: &str = "recovery";
 const MOVES: &str = "moves";
@@ -56,11 +56,11 @@ macro_rules! scenarios {
 
 /// They run in this order. The heaviest come last, when the stage's group and node no longer take CPU time.
 pub const ALL: &[Scenario] = scenarios! {
-    PAYMENT, [Group], "a new installation is healthy" => basics::a_new_installation_is_healthy;
-    PAYMENT, [Group], "an event is paid and its coin found" => basics::an_event_is_paid;
-    SCENARIOS, [Node], "the quick start with manifests" => quick_start::leads_to_a_payment;
-    SCENARIOS, [Node], "a first hour with igra" => first_hour::from_nothing_to_payouts;
-    SCENARIOS, [Node], "a kaspawallet pays under each sample policy" => sources::each_sample_pays;
+    SMOKE, [Group], "a new installation is healthy" => basics::a_new_installation_is_healthy;
+    SMOKE, [Group], "an event is paid and its coin found" => basics::an_event_is_paid;
+    CLUSTER, [Node], "the quick start with manifests" => quick_start::leads_to_a_payment;
+    CLUSTER, [Node], "a first hour with igra" => first_hour::from_nothing_to_payouts;
+    CLUSTER, [Node], "a kaspawallet pays under each sample policy" => sources::each_sample_pays;
     RECOVERY, [Node], "a list of 10 000 payments" => sources::a_long_list_arrives;
     PLATFORM, [Node], "a group with owners follows no editor" => owners::an_editor_moves_nothing;
     PLATFORM, [Group], "an editor tries everything against owners" => editor::tries_everything;
@@ -71,29 +71,29 @@ pub const ALL: &[Scenario] = scenarios! {
     RECOVERY, [Node, S3], "plain manifests and a locked bucket" => plain::comes_back_from_a_locked_bucket;
     PLATFORM, [Node], "three key holders share a cluster" => key_holders::each_keeps_one_key;
     BENCHMARK, [Node, S3], "a million payments are saved and given back" => recovery::a_million_payments_stream;
-    SCENARIOS, [Group], "bad requests are refused" => basics::bad_requests_are_refused;
-    SCENARIOS, [Group, Prometheus], "Prometheus finds the signers" => watching::signers_are_scraped;
+    CLUSTER, [Group], "bad requests are refused" => basics::bad_requests_are_refused;
+    CLUSTER, [Group, Prometheus], "Prometheus finds the signers" => watching::signers_are_scraped;
     PLATFORM, [Group, PrometheusOperator], "the Prometheus operator accepts the monitors" => monitors::every_pod_is_scraped_once;
-    SCENARIOS, [Group], "people: a colleague gets in and out" => people::a_colleague_gets_in_and_out;
-    SCENARIOS, [Group], "people: an administrator cancels and resumes" => people::an_administrator_cancels_and_resumes;
+    CLUSTER, [Group], "people: a colleague gets in and out" => people::a_colleague_gets_in_and_out;
+    CLUSTER, [Group], "people: an administrator cancels and resumes" => people::an_administrator_cancels_and_resumes;
     PLATFORM, [Node], "signers run under a user that the platform assigns" => basics::any_user_will_do;
-    PLATFORM, [Node], "TLS is switched on and renewed" => tls::is_switched_on_and_renewed;
-    SCENARIOS, [Group], "the orders in the docs" => runbook::orders_work;
-    SCENARIOS, [Group], "a signer killed before it answers" => basics::a_signer_killed_before_it_answers;
-    SCENARIOS, [Group], "a wrong key in a Secret" => basics::a_wrong_key_shows_in_the_status;
-    SCENARIOS, [Group], "an invalid group" => basics::an_invalid_group_is_refused;
-    SCENARIOS, [Group], "a namespace deleted by mistake" => mistakes::deleted_namespace;
-    SCENARIOS, [Group], "a volume that cannot grow" => mistakes::volume_too_large;
-    SCENARIOS, [Group], "the operator's token in wrong hands" => mistakes::leaked_token;
-    SCENARIOS, [Group], "a standby replaces the leader" => leader::a_standby_takes_over;
-    SCENARIOS, [Group], "an outage of the Kaspa node" => basics::an_outage_restarts_nothing;
+    PLATFORM, [Group], "TLS is switched on and renewed" => tls::is_switched_on_and_renewed;
+    CLUSTER, [Group], "the orders in the docs" => runbook::orders_work;
+    CLUSTER, [Group], "a signer killed before it answers" => basics::a_signer_killed_before_it_answers;
+    CLUSTER, [Group], "a wrong key in a Secret" => basics::a_wrong_key_shows_in_the_status;
+    CLUSTER, [Group], "an invalid group" => basics::an_invalid_group_is_refused;
+    CLUSTER, [Group], "a namespace deleted by mistake" => mistakes::deleted_namespace;
+    CLUSTER, [Group], "a volume that cannot grow" => mistakes::volume_too_large;
+    CLUSTER, [Group], "the operator's token in wrong hands" => mistakes::leaked_token;
+    CLUSTER, [Group], "a standby replaces the leader" => leader::a_standby_takes_over;
+    CLUSTER, [Group], "an outage of the Kaspa node" => basics::an_outage_restarts_nothing;
     PLATFORM, [Group], "the runbook says why a payment hangs" => hanging::the_runbook_says_why;
     PLATFORM, [Group], "new settings reach one member after another" => rolling::settings_arrive_one_by_one;
     LIFECYCLE, [Group, Vault], "a paying group is wrapped by Vault" => wrapping::a_paying_group_is_wrapped;
     PLATFORM, [Group], "a node is drained" => draining::both_groups_let_it_end;
     PLATFORM, [Node, SecondCluster], "members in two clusters pay together" => two_clusters::pay_together;
-    SCENARIOS, [Group], "a member restored by the runbook" => runbook::a_member_is_restored;
-    SCENARIOS, [Group], "a group without a policy is suspended" => basics::a_group_without_policy_stops;
+    CLUSTER, [Group], "a member restored by the runbook" => runbook::a_member_is_restored;
+    CLUSTER, [Group], "a group without a policy is suspended" => basics::a_group_without_policy_stops;
     LIFECYCLE, [Node, S3, Vault, Scripts], "the production sample runs its companions" => production::runs_its_companions;
     LIFECYCLE, [S3, Vault], "the lifecycle of a production group" => lifecycle::a_group_lives_through_everything;
     MOVES, [S3], "a reserve refills through a recovery and a move" => lifecycle::refills::continue_through_everything;
