@@ -304,6 +304,21 @@ async fn a_signer_that_an_alarm_stopped_is_not_ready_and_says_why() {
 }
 
 #[tokio::test]
+async fn a_signer_without_a_promise_number_is_not_ready() {
+    let folder = tempfile::tempdir().unwrap();
+    let config = config(folder.path());
+    let admin = config.admin.listen;
+    let mut started = start::start(config).await.unwrap();
+
+    let view = GroupView { promise: u64::MAX, ..started.signer.coordinator.view() };
+    started.signer.show_standing(&view);
+
+    let (_, body) = ask(admin, "GET /health/ready", "").await.unwrap();
+    assert_eq!(body["failing"][1]["name"], "transport-key");
+    started.shutdown().await;
+}
+
+#[tokio::test]
 async fn a_server_that_breaks_ends_the_signer() {
     let folder = tempfile::tempdir().unwrap();
     let mut started = start::start(config(folder.path())).await.unwrap();

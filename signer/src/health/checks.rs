@@ -121,6 +121,12 @@ impl Checks {
                            declared unpaid: see igra-signer quarantine status";
             checks.push(Check::timed(HISTORY, async { (CheckStatus::Warn, message.to_owned()) }).await);
         }
+        if known.lacks_numbers {
+            let message = "someone has used this member's transport key to exhaust its approval numbers, so it \
+                           cannot sign: replace the member, see docs/guides/replace-a-member.md";
+            checks
+                .push(Check::timed("transport-key", async { (CheckStatus::Fail, message.to_owned()) }).await);
+        }
         if let Some(signed) = known.signed_policy {
             let check = Check::timed(OWNERS, async { owners(&signed) }).await;
             checks.push(check.with(DELAYED_UNTIL, signed.delayed_until.map(|until| until.0)));

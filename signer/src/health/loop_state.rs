@@ -27,6 +27,8 @@ pub(crate) struct Known {
     pub(crate) predecessor: Option<String>,
     /// Whether the signer would pay, but holds every request because it may have been paid.
     pub(crate) lacks_history: bool,
+    /// Whether the highest promise number is taken, so that the signer can approve nothing.
+    pub(crate) lacks_numbers: bool,
     /// Who has frozen the group and why, if a guardian has.
     pub(crate) freeze: Option<String>,
     pub(crate) signed_policy: Option<SignedPolicyView>,
@@ -63,6 +65,7 @@ impl Standing {
             successor: successor.or_else(|| is_stranded.then(|| STRANDED.to_owned())),
             predecessor: view.predecessor.as_ref().filter(|from| from.begun.is_none()).map(awaits),
             lacks_history: own.is_some_and(|own| own.trouble == Some(Trouble::LacksHistory)),
+            lacks_numbers: view.promise == u64::MAX,
             freeze,
             signed_policy: view.signed_policy.clone(),
             high_fee_rate,
