@@ -56,8 +56,9 @@ def commands(programs):
     for words in todo:
         text = run(programs / words[0], *words[1:], "--help")
         names = places[" ".join(words)] = set()
-        listed = re.search(r"^Commands:\n((?:  .*\n)+)", text, re.MULTILINE)
-        todo += [[*words, name] for name in re.findall(r"^  (\S+)", listed[1] if listed else "", re.MULTILINE) if name != "help"]
+        # igra lists its commands under several headings.
+        listed = text.partition("COMMAND")[2].partition("\nOptions:")[0]
+        todo += [[*words, name] for name in re.findall(r"^  ([a-z][\w-]*)  ", listed, re.MULTILINE) if name != "help"]
         for flag, about in re.findall(r"^  (?:-\w,|   ) (--[\w-]+)(.*\n(?:(?: {10}.*)?\n)*)", text, re.MULTILINE):
             inline = re.search(r"\[possible values: (.*?)\]", about)
             values = inline[1].split(", ") if inline else re.findall(r"^ {10}- ([\w-]+)", about, re.MULTILINE)

@@ -6,6 +6,7 @@ use crate::{
 };
 
 #[test]
+#[ignore = "needs igra-sim; cargo xtask test --only integration"]
 fn every_command_flag_and_value_is_still_taken_and_no_flag_has_become_necessary() {
     lists::assert_all_kept("commands.txt", |release, command| {
         let all = lists::read(release, "commands.txt");

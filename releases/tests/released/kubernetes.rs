@@ -35,7 +35,8 @@ fn sample_resources_are_read_without_losing_a_field() {
     for release in frozen::having("resources") {
         let all =
             files(&release.join("resources")).into_iter().flat_map(|file| documents(&frozen::text(&file)));
-        let is_ours = |sample: &Value| sample["apiVersion"].as_str().unwrap().starts_with("igra.dev/");
+        let is_ours =
+            |sample: &Value| sample["apiVersion"].as_str().is_some_and(|it| it.starts_with("igra.dev/"));
         let samples: Vec<Value> = all.filter(is_ours).collect();
         assert!(samples.len() >= 2);
         for sample in samples {
