@@ -26,7 +26,7 @@ RUN cargo build --release --locked $(printf -- '--package %s ' $PROGRAMS) \
 
 FROM scratch AS prebuilt
 # A pattern may match nothing.
-COPY igra-operator igra-signer igr[a] /binaries/
+COPY igra-operato[r] igra-signe[r] igr[a] /binaries/
 
 # The default stands here, because buildah 1.28 would skip a stage that only the default of an ARG names.
 FROM ${BINARIES:-builder} AS binaries

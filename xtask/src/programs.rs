@@ -28,7 +28,7 @@ use crate::{
 const GRACE: Duration = Duration::from_secs(30);
 
 /// A test program may get the names of hundreds of tests.
-const MAX_SHOWN_WORDS: usize = 24;
+const MAX_SHOWN_WORDS: usize = 16;
 
 /// The error of a function that was waiting when Ctrl-C was pressed.
 #[derive(Debug)]

@@ -11,7 +11,7 @@ use anyhow::{Context, Result, bail};
 
 use crate::{
     places::{self, Places},
-    programs::{command, logged, output},
+    programs::{both, command, logged, output},
     progress::{say, shown},
     setup::{self, ImageStore, fnv1a},
     workspace,
@@ -41,13 +41,13 @@ pub fn make(places: &Places) -> Result<Images> {
     check_libc()?;
     setup::provide_base_image(places)?;
     let started = Instant::now();
-    let context = places.own_scratch("image-context")?;
-    for program in ["igra-operator", "igra-signer", "igra"] {
-        strip(&workspace::built(places, program)?, &context.join(program))?;
-    }
-    let images =
-        Images { operator: image(places, &context, "operator")?, signer: image(places, &context, "signer")? };
-    places::remove(&context)?;
+    let (operator, signer) = with_store(places, || {
+        Ok(both(
+            || image(places, "operator", &["igra-operator"]),
+            || image(places, "signer", &["igra-signer", "igra"]),
+        ))
+    })?;
+    let images = Images { operator: operator?, signer: signer? };
     say(format!(
         "images: {} and {} ({})",
         images.operator.name,
@@ -68,7 +68,9 @@ pub fn make_release(
 ) -> Result<()> {
     check_libc()?;
     setup::provide_base_image(places)?;
-    build(places, programs, target, name, &["--timestamp", time], |store| store.export_oci(name, archive))
+    with_store(places, || {
+        build(places, programs, target, name, &["--timestamp", time], |store| store.export_oci(name, archive))
+    })
 }
 
 /// Removes the symbols from a binary. They are two thirds of a dev build and would make the image slow to load.
@@ -76,11 +78,29 @@ pub fn strip(from: &Path, to: &Path) -> Result<()> {
     output(command("strip", &["-o"]).arg(to).arg(from)).map(drop)
 }
 
-fn image(places: &Places, context: &Path, target: &str) -> Result<Image> {
-    let dockerfile = places.root.join("Dockerfile");
-    let mut sums = command("sha256sum", &[&format!("igra-{target}")]);
-    sums.args((target == "signer").then_some("igra")).current_dir(context);
-    let mark = fnv1a((places::read(&dockerfile)? + &output(&mut sums)?).as_bytes());
+/// Keeps other commands out of the image store, and removes what the builds leave there.
+fn with_store<T>(places: &Places, builds: impl FnOnce() -> Result<T>) -> Result<T> {
+    let _lock = places::lock_waiting(&places.cache.join("images.lock"))?;
+    let built = builds()?;
+    let store = ImageStore::of(places);
+    // Only the archives are used.
+    let names = output(&mut store.buildah(&["images", "--format", "{{.Name}}:{{.Tag}}"]))?;
+    for name in
+        names.split_whitespace().filter(|name| name.contains("/operator:") || name.contains("/signer:"))
+    {
+        output(&mut store.buildah(&["rmi", "--force", name]))?;
+    }
+    store.tidy()?;
+    Ok(built)
+}
+
+fn image(places: &Places, target: &str, programs: &[&str]) -> Result<Image> {
+    let context = &places.own_scratch(&format!("image-{target}"))?;
+    for program in programs {
+        strip(&workspace::built(places, program)?, &context.join(program))?;
+    }
+    let sums = output(command("sha256sum", programs).current_dir(context))?;
+    let mark = fnv1a((places::read(&places.root.join("Dockerfile"))? + &sums).as_bytes());
     let folder = places::made(places.target.join("image-archives"))?;
     let archive = folder.join(format!("{target}-{mark}.tar"));
     let name = format!("igra.dev/{target}:dev-{mark}");
@@ -92,6 +112,7 @@ fn image(places: &Places, context: &Path, target: &str) -> Result<Image> {
         fs::rename(&unfinished, &archive)
             .with_context(|| format!("could not write {}", archive.display()))?;
     }
+    places::remove(context)?;
     Ok(Image { name, archive })
 }
 
@@ -103,17 +124,12 @@ fn build(
     options: &[&str],
     export: impl FnOnce(&ImageStore) -> Result<()>,
 ) -> Result<()> {
-    // Another clone may build an image with the same name.
-    let _lock = places::lock_waiting(&places.cache.join("images.lock"))?;
     let store = ImageStore::of(places);
     let mut build = store.buildah(&["build", "--isolation", "chroot", "--pull-never", "--target", target]);
     build.args(options).args(["--build-arg", "BINARIES=prebuilt", "--tag", name, "--file"]);
     build.arg(places.root.join("Dockerfile")).arg(context);
     logged(&mut build, &places.logs()?.join(format!("image-{target}.log")), &format!("image {target}"))?;
-    export(&store)?;
-    // Only the archive is used, so the copy in the store is removed.
-    output(&mut store.buildah(&["rmi", "--force", name]))?;
-    store.tidy()
+    export(&store)
 }
 
 fn forget_older(folder: &Path, target: &str) -> Result<()> {
