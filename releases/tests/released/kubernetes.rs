@@ -41,6 +41,12 @@ fn sample_resources_are_read_without_losing_a_field() {
         assert!(samples.len() >= 2);
         for sample in samples {
             let read = match sample["kind"].as_str().unwrap() {
+                // A Kustomize patch gets the fields that it lacks from the sample group.
+                "SignerGroup" if sample["spec"]["members"].is_null() => {
+                    let group = documents(&frozen::text(&release.join("resources/group.yaml")));
+                    let group = group.iter().find(|it| it["kind"] == "SignerGroup").unwrap();
+                    json!(SignerGroup::deserialize(patched(group, &sample)).unwrap())
+                }
                 "SignerGroup" => json!(SignerGroup::deserialize(&sample).unwrap()),
                 _ => json!(GroupPolicy::deserialize(&sample).unwrap()),
             };
@@ -121,6 +127,13 @@ fn helm() -> PathBuf {
         folder("HOME", ".cache/igra/current/kube/helm"),
     ];
     places.into_iter().flatten().find(|file| file.exists()).unwrap_or_else(|| "helm".into())
+}
+
+fn patched(base: &Value, patch: &Value) -> Value {
+    let Some(fields) = patch.as_object().filter(|_| base.is_object()) else { return patch.clone() };
+    let mut result = base.clone();
+    fields.iter().for_each(|(name, value)| result[name] = patched(&base[name], value));
+    result
 }
 
 fn files(path: &Path) -> Vec<PathBuf> {
