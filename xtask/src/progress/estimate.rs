@@ -9,30 +9,26 @@ const SHORTEST_SAMPLE: Duration = Duration::from_secs(20);
 #[derive(Default)]
 pub struct Estimate {
     began: Option<Duration>,
-    /// The first and the latest reading, each with its time and the work that was left.
+    /// The first and the latest reading, each with its time and the crates that were left.
     sample: Option<[(Duration, f64); 2]>,
 }
 
 impl Estimate {
     pub fn note(&mut self, elapsed: Duration, crates_left: usize) {
         if elapsed >= *self.began.get_or_insert(elapsed) + SETTLING {
-            let reading = (elapsed, work(crates_left));
+            let reading = (elapsed, crates_left as f64);
             self.sample.get_or_insert([reading; 2])[1] = reading;
         }
     }
 
     pub fn minutes_left(&self) -> Option<u64> {
         let [(start, at_start), (now, left)] = self.sample?;
+        // The largest crates come last: the last tenth of the crates takes a third of the time.
+        let [at_start, left] = [at_start, left].map(|crates| crates + at_start / 10.0 * crates.ln_1p());
         let (took, done) = (now - start, at_start - left);
         (took >= SHORTEST_SAMPLE && done > 0.0)
             .then(|| (took.as_secs_f64() * left / done / 60.0).round().max(1.0) as u64)
     }
-}
-
-/// The largest crates come last: in a first build, the last tenth of the crates takes a third of the time.
-fn work(crates_left: usize) -> f64 {
-    let count = crates_left as f64;
-    count + 90.0 * count.ln_1p()
 }
 
 #[cfg(test)]
