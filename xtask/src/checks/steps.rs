@@ -9,7 +9,7 @@ use crate::{
     generate,
     package::{Package, first_day},
     places,
-    programs::{Interrupted, command, logged, output, succeeds, text_of},
+    programs::{Interrupted, both, command, logged, output, succeeds, text_of},
     progress::say,
     scenarios::{self, E2e},
     setup::{self, Environment},
@@ -88,7 +88,15 @@ pub fn doc_tests(bench: &Bench) -> Result<Report> {
 /// `testing/sim/tests/seeds.rs` runs the first 40 seeds.
 pub fn simulator(bench: &Bench) -> Result<Report> {
     let program = workspace::built(bench.places, "igra-sim")?;
-    whole_output(bench, "simulator", &mut command(program, &["--seed", "40", "--seeds", "160"]))
+    let half = |first: &str| {
+        whole_output(
+            bench,
+            &format!("simulator-{first}"),
+            &mut command(&program, &["--seed", first, "--seeds", "80"]),
+        )
+    };
+    let (lower, upper) = both(|| half("40"), || half("120"));
+    lower.and(upper)
 }
 
 /// Compiling C and linking need Apple's SDK, so this checks only the Rust code. The program `true`
