@@ -54,8 +54,6 @@ pub const ROUNDS: &[(Tier, &[Step])] = &[
             spare("clippy", "no warnings", steps::clippy).with(&[CLIPPY]),
             spare("docs", "rustdoc without warnings", steps::docs),
             spare("doc-tests", "the examples in doc comments", steps::doc_tests).part_of(TESTS),
-            spare("simulator", "seeds 40 to 199", steps::simulator).after(Build::Everything),
-            tests("simulations", "tests that compute for long", Sharing::Computing).on(Lane::Spare),
             check("scripts", "mypy, tsc, eslint, the clients' unit tests", scripts::check)
                 .with(&[NODE, SCRIPTS]),
         ],
@@ -63,7 +61,9 @@ pub const ROUNDS: &[(Tier, &[Step])] = &[
     (
         Tier::Gate,
         &[
-            tests("integration", "tests with Kaspa nodes and other real programs", Sharing::Waiting)
+            spare("simulator", "seeds 40 to 199", steps::simulator).after(Build::Everything),
+            tests("simulations", "tests that compute for long", Sharing::Tests).on(Lane::Spare),
+            tests("integration", "tests with Kaspa nodes and other real programs", Sharing::Tests)
                 .with(FOR_INTEGRATION),
             tests("api-server", "the operator on a real API server", Sharing::Programs)
                 .with(&[KUBERNETES])
@@ -75,13 +75,9 @@ pub const ROUNDS: &[(Tier, &[Step])] = &[
     (
         Tier::Long,
         &[
-            tests(
-                "companions",
-                "the reserve, the forwarder, the bridge and the exchange",
-                Sharing::Computing,
-            )
-            .with(&[NODE, SCRIPTS]),
-            tests("long-tests", "all other long tests, and those with Vault", Sharing::Computing)
+            tests("companions", "the reserve, the forwarder, the bridge and the exchange", Sharing::Tests)
+                .with(&[NODE, SCRIPTS]),
+            tests("long-tests", "all other long tests, and those with Vault", Sharing::Tests)
                 .with(&[KUBERNETES, NODE, SCRIPTS]),
             scenarios("lifecycle", "Vault, the production sample, and the life of a group"),
             scenarios("recovery", "lost groups, and a list of 10 000 payments"),

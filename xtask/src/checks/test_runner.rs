@@ -21,10 +21,8 @@ use crate::{
 pub enum Sharing {
     /// One process for each test program, and two at once.
     Programs,
-    /// One process for each test, and one on each core.
-    Computing,
-    /// One process for each test, and two on each core, because these tests mostly wait for blocks.
-    Waiting,
+    /// One process for each test, and one on each core. With more, tests with a Kaspa node miss their deadlines.
+    Tests,
 }
 
 /// The tests that one process runs.
@@ -80,7 +78,7 @@ fn jobs<'a>(bench: &Bench<'a>, step: &str, sharing: Sharing) -> Result<Vec<Job<'
     let mut jobs = Vec::new();
     for program in bench.programs {
         let tests = Vec::from_iter(program.tests()?.into_iter().filter(|test| test.step == step));
-        if sharing != Sharing::Programs {
+        if sharing == Sharing::Tests {
             let name = |test: &RustTest| format!("{} {}", program.target.name, test.name);
             jobs.extend(tests.into_iter().map(|test| Job { name: name(&test), program, tests: vec![test] }));
         } else if !tests.is_empty() {
@@ -121,8 +119,7 @@ impl Sharing {
         let given = std::env::var("RUST_TEST_THREADS").ok().and_then(|threads| threads.parse().ok());
         let processes = match self {
             Sharing::Programs => 2,
-            Sharing::Computing => given.unwrap_or(cores),
-            Sharing::Waiting => given.unwrap_or(2 * cores),
+            Sharing::Tests => given.unwrap_or(cores),
         };
         processes.max(1)
     }
