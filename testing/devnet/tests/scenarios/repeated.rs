@@ -69,6 +69,8 @@ async fn members_that_all_lost_their_stores_refuse_an_old_id_under_the_new_name_
     }
     world.fleet.change_policy(|policy| policy.sources[0].name = "counter".to_owned()).unwrap();
     world.fleet.start_signers().unwrap();
+    world.confirm_records(0).await;
+    world.confirm_records(1).await;
     world.ready().await;
 
     let answer = world.fleet.signers[0].api.post_event(&again).await.unwrap();

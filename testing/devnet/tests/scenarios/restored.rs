@@ -63,8 +63,13 @@ async fn a_group_whose_stores_all_went_back_sweeps_and_pays_again_and_nothing_tw
             if found.len() >= 2 { Ok(found) } else { Err(format!("{found:?}")) }
         })
         .await;
-    let swept = in_quarantine.into_iter().map(|(signer, tag)| swept_with(&world, signer, tag));
-    let tags: BTreeSet<String> = join_all(swept).await.into_iter().collect();
+    let confirmed = async {
+        world.confirm_records(in_quarantine[0].0).await;
+        let confirm = ["quarantine", "confirm", "--reason", "all is repeated"];
+        world.fleet.signers[in_quarantine[1].0].command(&confirm).await.unwrap();
+    };
+    let swept = in_quarantine.iter().map(|(signer, tag)| swept_with(&world, *signer, tag.clone()));
+    let (tags, ()) = tokio::join!(join_all(swept), confirmed);
     for signer in EVERYBODY {
         world.until_group(signer, is_free).await;
     }
@@ -79,6 +84,38 @@ async fn a_group_whose_stores_all_went_back_sweeps_and_pays_again_and_nothing_tw
     for tag in tags {
         swept_under(&world, &tag).await;
     }
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_quorum_that_lost_its_stores_does_not_pay_a_cancelled_request() {
+    let mut world = World::start(Plan::default()).await;
+    let before = world.pay("one", 0).await;
+    let cancel = ["forbid", "--reason", "a mistake", &World::key("two")];
+    for signer in &world.fleet.signers {
+        // A halted group does not void the request.
+        signer.command(&["halt", "--reason", "an incident"]).await.unwrap();
+        signer.command(&cancel).await.unwrap();
+    }
+    stop(&mut world, &EVERYBODY).await;
+
+    start_on_copies(&mut world, &[0, 1], &[(); 2].map(|()| tempfile::tempdir().unwrap()));
+
+    world.until_group(0, has_a_tag).await;
+    world.post("two", 0).await;
+    let only = serde_json::json!([{"missing": "confirmation"}]);
+    for signer in [0, 1] {
+        let swept = |group: &Value| group["quarantine"]["missing"] == only || is_free(group);
+        assert!(!is_free(&world.until_group(signer, swept).await), "member {signer} may pay");
+    }
+    let health = world.fleet.signers[0].api.health().await.unwrap().body.to_string();
+    assert!(health.contains("run igra recover"), "{health}");
+    for signer in [0, 1] {
+        world.fleet.signers[signer].command(&cancel).await.unwrap();
+        world.confirm_records(signer).await;
+    }
+    let afterwards = world.pay("three", 0).await;
+    world.paid_once(&[before, afterwards]).await;
     world.stop().await;
 }
 

@@ -288,6 +288,14 @@ impl World {
         shell
     }
 
+    /// Tells a member that has lost records that nothing forbidden is missing, once it waits for nothing else.
+    pub async fn confirm_records(&self, signer: usize) {
+        let only = serde_json::json!([{"missing": "confirmation"}]);
+        self.until_group(signer, |group| group["quarantine"]["missing"] == only).await;
+        let confirm = ["quarantine", "confirm", "--reason", "all is repeated"];
+        self.fleet.signers[signer].command(&confirm).await.unwrap();
+    }
+
     /// Tells each member that the group paid nothing in the time that no node shows, and waits until all are ready.
     pub async fn complete_history(&self) {
         for signer in 0..self.fleet.signers.len() {
