@@ -86,6 +86,11 @@ impl MemberState {
         self.history.as_ref()?.known()
     }
 
+    /// Whether the member stays in quarantine because it may have lost cancels, vetoes, freezes or a timelock.
+    pub fn needs_confirmation(&self) -> bool {
+        self.quarantine.as_ref().and_then(Open::known).is_some_and(QuarantineView::needs_confirmation)
+    }
+
     /// Whether the group has moved to its successor.
     pub fn has_moved(&self) -> bool {
         self.history().is_some_and(|history| history.moved)

@@ -80,6 +80,8 @@ routes! {
     CLEAR_HALT: POST "/v1/halt/clear", With(Admin), ClearHalt => GroupAnswer;
     /// Releases this member from quarantine manually
     RELEASE_QUARANTINE: POST "/v1/quarantine/release", With(Admin), AdminRequest => GroupAnswer;
+    /// Confirms that a new or restored database has all cancels, vetoes, freezes and the timelock
+    CONFIRM_RECORDS: POST "/v1/quarantine/confirm", With(Admin), AdminRequest => GroupAnswer;
     /// Declares that request ids were not paid in the lost payment history
     UNPAID: POST "/v1/unpaid", With(Admin), UnpaidIds => GroupAnswer;
     /// Lists the group's payment history

@@ -87,6 +87,7 @@ impl<R: Rules> Coordinator<R> {
             Input::Cancel { event, by } => self.on_cancel(event, by)?,
             Input::Forbid { event, by } => self.on_forbid(event, by)?,
             Input::ReleaseQuarantine { reason } => self.on_release(reason)?,
+            Input::ConfirmRecords { reason } => self.on_confirm_records(reason)?,
             Input::ClosedElsewhere { closed, reason } => self.on_closed_elsewhere(closed, reason)?,
             Input::PredecessorEnded { ended, reason } => {
                 self.on_past_events(ended.into_iter().map(Into::into).collect(), reason)

@@ -71,6 +71,7 @@ pub fn router() -> Router<Api> {
         serve(routes::HALT, admin_commands::halt),
         serve(routes::CLEAR_HALT, admin_commands::clear_halt),
         serve(routes::RELEASE_QUARANTINE, admin_commands::release_quarantine),
+        serve(routes::CONFIRM_RECORDS, admin_commands::confirm_records),
         serve(routes::UNPAID, unpaid::take),
         serve(routes::HISTORY, history::history),
         serve(routes::CONFIRM_SUCCESSOR, history::confirm_successor),

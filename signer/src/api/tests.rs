@@ -156,6 +156,7 @@ impl Loop {
             Input::ReleaseQuarantine { .. } | Input::ReleasePredecessor { .. } => {
                 return Err(Ignored::NothingToClear);
             }
+            Input::ConfirmRecords { .. } => return Err(Ignored::NotFollowed),
             Input::Cancel { event, by } => {
                 assert_eq!(by, "all: sent by mistake");
                 self.events.remove(&event);

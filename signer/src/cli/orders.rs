@@ -58,13 +58,27 @@ payment is never made.";
 
 pub const QUARANTINE_EXAMPLES: &str = "Examples:
   igra-signer quarantine status
+  igra-signer quarantine confirm --reason \"anna: the freeze and both cancels are repeated\"
   igra-signer quarantine release --reason \"the data volume is intact and was only renamed\"
 
-A quarantine ends automatically when the group has swept its UTXOs. Release it only if all members are waiting for
-`history`, or if the signer has lost no signing records. Otherwise the group may pay a request twice.
+A quarantine ends automatically when the group has swept its UTXOs. If too few members have kept their databases, it
+also needs `igra recover` or `confirm`. After `confirm`, the group pays what was cancelled, vetoed, frozen or under a
+timelock, unless you have repeated that.
+
+`release` does the same, and skips the sweep too. Use it only if all members are waiting for `history`, or if the signer
+has lost no signing records. Otherwise the group may pay a request twice.
 
 A signer that is released without its payment history holds every request, because the request may already have been
 paid. `igra-signer unpaid` releases held requests.";
+
+const NEEDS_CONFIRMATION: &str = "\
+This signer's database is new or restored, and too few other members show that they have kept theirs. The group may have
+forgotten its freezes, its vetoes, the cancels that are not void yet, and the timelock of its newest policy.
+- If other members still have their databases, start or resume them. Nothing else is needed.
+- If you have a backup from `igra backup`, run `igra recover`, which brings all of these back.
+- Otherwise, have the guardians repeat each freeze and veto, repeat each cancel, and wait until any timelock would have
+  ended. Then run this on each member. The group pays whatever you have not forbidden again.
+    igra-signer quarantine confirm --reason TEXT";
 
 const WAITS_FOR_HISTORY: &str = "\
 This signer needs the group's payment history from before the pruning window of its Kaspa node. The other members
@@ -76,7 +90,8 @@ supply it, unless they are waiting for it too. In that case:
 
 const LACKS_HISTORY: &str = "\
 This signer lacks part of its group's payment history. Any request may already have been paid, so the signer holds
-every request until you declare it unpaid. Run one of these commands on each member:
+every request until you declare it unpaid. If you have a backup, run `igra recover`. Otherwise repeat each cancel, veto
+and freeze that the database has lost, and then run one of these commands on each member:
   igra-signer unpaid --reason TEXT --source NAME 'PREFIX*'    for ids that are new
   igra-signer unpaid --reason TEXT '*'                        for a wallet that never paid";
 
@@ -95,6 +110,9 @@ pub enum Quarantine {
     /// Shows whether the signer is quarantined, why, and the progress of the recovery sweep.
     #[command(after_help = QUARANTINE_EXAMPLES)]
     Status(Status),
+    /// Confirms that the cancels, vetoes and freezes which the database has lost were repeated, or are no longer needed.
+    #[command(after_help = QUARANTINE_EXAMPLES)]
+    Confirm(Order),
     /// Ends the quarantine manually, overriding the signer's own checks.
     #[command(after_help = QUARANTINE_EXAMPLES)]
     Release(Order),
@@ -147,12 +165,16 @@ impl Quarantine {
                 let group = target.connect().await?.group().await?;
                 show(&part(&group.json, &fields), output)?;
                 let quarantine = group.typed.quarantine.as_ref().and_then(Open::known);
+                if group.typed.needs_confirmation() {
+                    eprintln!("\n{NEEDS_CONFIRMATION}");
+                }
                 if quarantine.is_some_and(|quarantine| quarantine.missing.contains(&Missing::History)) {
                     eprintln!("\n{WAITS_FOR_HISTORY}");
                 }
                 advise_on_lost_history(&group.typed);
                 Ok(())
             }
+            Self::Confirm(order) => order.give(routes::CONFIRM_RECORDS, &fields).await,
             Self::Release(order) => order.give(routes::RELEASE_QUARANTINE, &fields).await,
         }
     }

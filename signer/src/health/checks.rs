@@ -128,7 +128,7 @@ impl Checks {
                 .push(Check::timed("transport-key", async { (CheckStatus::Fail, message.to_owned()) }).await);
         }
         if let Some(signed) = known.signed_policy {
-            let check = Check::timed(OWNERS, async { owners(&signed) }).await;
+            let check = Check::timed(OWNERS, async { owners(&signed, known.needs_confirmation) }).await;
             checks.push(check.with(DELAYED_UNTIL, signed.delayed_until.map(|until| until.0)));
         }
         if let Some(freeze) = known.freeze {
@@ -223,11 +223,12 @@ fn clock(ahead: Option<i64>) -> Verdict {
     (CheckStatus::Warn, format!("{seconds} seconds {direction} the chain: {advice}"))
 }
 
-fn owners(signed: &SignedPolicyView) -> Verdict {
+fn owners(signed: &SignedPolicyView, may_need_recovery: bool) -> Verdict {
     let failure = match (signed.readable, signed.confirmed) {
         (false, _) => {
             "it cannot read the owners' policy: upgrade the signer, or have the owners sign another policy"
         }
+        (true, false) if may_need_recovery => "nobody has confirmed the policy that the owners signed",
         (true, false) => {
             "nobody has confirmed the policy that the owners signed: run igra policy confirm, or without \
              Kubernetes igra-signer policy confirm"

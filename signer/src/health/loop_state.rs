@@ -21,6 +21,8 @@ pub(crate) struct Known {
     pub(crate) halt: Option<String>,
     /// Why the signer is quarantined and what it waits for, if it is.
     pub(crate) quarantine: Option<String>,
+    /// Whether the group may need a recovery, which comes before any other command.
+    pub(crate) needs_confirmation: bool,
     /// Why coins would not move: nobody has confirmed the successor here, or the policy has lost it.
     pub(crate) successor: Option<String>,
     /// The predecessor for whose coins the signer waits, and what is missing, if it waits.
@@ -62,6 +64,7 @@ impl Standing {
         *self.known() = Known {
             halt: view.halt.as_ref().map(|halt| format!("halted ({}): {}", halt.cause.as_str(), halt.text)),
             quarantine: view.quarantine.as_ref().map(told),
+            needs_confirmation: view.quarantine.as_ref().is_some_and(QuarantineView::needs_confirmation),
             successor: successor.or_else(|| is_stranded.then(|| STRANDED.to_owned())),
             predecessor: view.predecessor.as_ref().filter(|from| from.begun.is_none()).map(awaits),
             lacks_history: own.is_some_and(|own| own.trouble == Some(Trouble::LacksHistory)),
@@ -104,6 +107,12 @@ fn waits_for(missing: &Missing) -> String {
         Missing::Coins { unswept, of } => format!("the sweeps of {unswept} of {of} UTXOs to be final"),
         Missing::History => "the payment history of a period that its Kaspa node has pruned".to_owned(),
         Missing::Tombstone { event } => format!("payment request {event} to be final"),
+        Missing::Confirmation => {
+            "the cancels, vetoes, freezes and timelock that it may have lost. If other members still have their \
+             databases, get them ready. Otherwise run igra recover, or without a backup or Kubernetes see \
+             igra-signer quarantine status"
+                .to_owned()
+        }
     }
 }
 

@@ -141,6 +141,7 @@ async fn takes_new_stores_and_his_own_tokens(vault: &Vault<'_>) -> Result<()> {
             .with_context(|| format!("his token is refused: {group}"))?;
         for (order, body) in [
             ("policy/confirm", json!({"hash": hash, "reason": "mine"})),
+            ("quarantine/confirm", json!({"reason": "mine"})),
             ("quarantine/release", json!({"reason": "mine"})),
             ("successor/confirm", json!({"address": vault.thief, "reason": "mine"})),
         ] {

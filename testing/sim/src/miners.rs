@@ -38,6 +38,7 @@ impl<R: Rules> World<R> {
             self.fees_high_until = self.time + FEES_HIGH_MS;
         }
         self.part();
+        self.confirm_stores();
         self.release_swept();
         self.confirm_policies();
         self.approvers_look();

@@ -3,7 +3,7 @@
 //! The administrators do what the runbook says. They release a member that waits for nothing but its history, and clients
 //! send all their requests again. Only later do they find a file with the history.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use igra_core::{EndedEvent, Input, Missing, rules::Rules};
 use igra_group::MemberIndex;
@@ -24,6 +24,8 @@ pub(crate) struct TotalLoss {
     /// How many durable batches each disk had.
     backup: BTreeMap<MemberIndex, usize>,
     facts: BTreeMap<u64, Fact>,
+    /// The members that waited for a confirmation at the last block.
+    unconfirmed: BTreeSet<MemberIndex>,
     pub has_happened: bool,
 }
 
@@ -71,6 +73,24 @@ impl<R: Rules> World<R> {
                 );
                 self.repeat_requests(self.time + 1);
                 self.at(self.time + WITHOUT_HISTORY_MS, ScheduledEvent::HistoryFound(member));
+            }
+        }
+    }
+
+    /// Lets the peers report their health to a member that has lost records. If that is not enough, confirms its store.
+    pub(crate) fn confirm_stores(&mut self) {
+        if self.checks.went_back.is_empty() && self.scenario.faulty.is_empty() {
+            return;
+        }
+        for member in self.members() {
+            let signer = self.signers[&member].coordinator.as_ref();
+            let quarantine = signer.and_then(|signer| signer.view().quarantine);
+            if !quarantine.is_some_and(|quarantine| quarantine.needs_confirmation()) {
+                self.total_loss.unconfirmed.remove(&member);
+            } else if self.total_loss.unconfirmed.insert(member) {
+                self.members().into_iter().for_each(|peer| self.input(peer, Input::TellHealth));
+            } else {
+                self.input(member, Input::ConfirmRecords { reason: "nothing was forbidden".to_owned() });
             }
         }
     }

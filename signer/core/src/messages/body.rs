@@ -53,7 +53,7 @@ pub enum Message {
     Health(Health),
     /// The end of the sender's audit log.
     Audit(AuditHead),
-    /// Whether the sender would sign now, for people.
+    /// Whether the sender would sign now.
     Ability(Ability),
     /// The sender would approve a void of this request. The receiver must not take it as one to pay.
     Lapsed(Announce),
@@ -312,7 +312,7 @@ pub struct Health {
     pub halted: bool,
 }
 
-/// Whether the sender would sign a payment now. No decision depends on it.
+/// Whether the sender would sign a payment now.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Ability {
     /// 0 if it would. Any other number is a reason why not, and a later version may have more reasons.

@@ -40,7 +40,7 @@ pub enum MessageKind {
     Health,
     /// The end of the sender's audit log.
     Audit,
-    /// Whether the sender would sign now, for people.
+    /// Whether the sender would sign now.
     Ability,
     /// A request that the sender has given up.
     Lapsed,

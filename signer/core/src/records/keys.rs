@@ -8,6 +8,7 @@ use crate::values::Ruling;
 
 pub(crate) const EPOCH: &[u8] = b"epoch";
 pub(crate) const QUARANTINE: &[u8] = b"quarantine";
+pub(crate) const PROHIBITIONS: &[u8] = b"prohibitions";
 pub(crate) const PAST: &[u8] = b"past";
 pub(crate) const BIRTH: &[u8] = b"birth";
 pub(crate) const HALT: &[u8] = b"halt";

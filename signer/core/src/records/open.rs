@@ -17,7 +17,7 @@ use super::{
     journal::Journal,
     policy::{Baseline, SourceNames, VolumeEntry},
     promise::{ApprovalRecord, CertificateRecord, Equivocation, OutboxRecord},
-    readiness::{FirstStart, HaltOrders, Owned, Past, Quarantine, Succession},
+    readiness::{FirstStart, HaltOrders, Owned, Past, Prohibitions, Quarantine, Succession},
     row::Row,
 };
 use crate::values::{Halt, Intervention, Ruling};
@@ -29,6 +29,7 @@ pub struct Records {
     pub(crate) halt: Option<Halt>,
     pub(crate) halt_orders: HaltOrders,
     pub(crate) quarantine: Option<Quarantine>,
+    pub(crate) prohibitions: Prohibitions,
     pub(crate) owned: Option<Owned>,
     pub(crate) baseline: Option<Baseline>,
     pub(crate) rulings: Vec<Ruling>,

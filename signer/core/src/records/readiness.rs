@@ -22,6 +22,17 @@ pub(crate) struct Quarantine {
     pub tag: Option<Tag>,
 }
 
+/// Whether the store has what people forbade and the chain does not show: cancels, vetoes, freezes and a timelock.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, BorshSerialize, BorshDeserialize)]
+pub(crate) enum Prohibitions {
+    /// Nothing suggests a loss, enough peers have kept theirs, or an administrator has confirmed them.
+    #[default]
+    Kept,
+    /// The store is new and has a gap, so only the payment history can show whether the group ran before.
+    LostIfUsed,
+    Lost,
+}
+
 /// The newest policy that this member's owners signed.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub(crate) struct Owned {

@@ -116,6 +116,7 @@ impl Records {
         match family {
             Family::Meta if key == EPOCH => self.epoch = row.read()?,
             Family::Meta if key == QUARANTINE => self.quarantine = Some(row.read()?),
+            Family::Meta if key == PROHIBITIONS => self.prohibitions = row.read()?,
             Family::Meta if key == PAST => {
                 let PastRecord { past, gap } = row.read()?;
                 (self.past, self.gap_somewhere) = (Some(past), gap);

@@ -12,7 +12,7 @@ use super::{
     keys::*,
     policy::{Baseline, SourceNames, VolumeEntry},
     promise::{ApprovalRecord, CertificateRecord, Equivocation, OutboxRecord},
-    readiness::{FirstStart, HaltOrders, Owned, Past, Quarantine, Succession},
+    readiness::{FirstStart, HaltOrders, Owned, Past, Prohibitions, Quarantine, Succession},
     row::{Family, Row, encode},
 };
 use crate::values::{Halt, Intervention, Ruling};
@@ -33,6 +33,7 @@ rows! {
     halt_orders(orders: &HaltOrders) = promise(Meta, HALT_ORDERS, orders);
     quarantine(quarantine: &Quarantine) = promise(Meta, QUARANTINE, quarantine);
     end_quarantine() = promised_deletion(Meta, QUARANTINE);
+    prohibitions(state: Prohibitions) = promise(Meta, PROHIBITIONS, &state);
     owned(owned: &Owned) = promise(Meta, OWNED, owned);
     baseline(baseline: &Baseline) = promise(Meta, BASELINE, baseline);
     forget_baseline() = promised_deletion(Meta, BASELINE);

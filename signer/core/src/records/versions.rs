@@ -14,7 +14,7 @@ use super::{
     gaps::{Gap, GapHold, GapList, KeyDate, Known, LostHistory, Statement},
     policy::{Baseline, SourceNames, VolumeEntry},
     promise::{ApprovalRecord, CertificateRecord, Equivocation, OutboxRecord},
-    readiness::{FirstStart, HaltOrders, Owned, Past, Quarantine, Succession, Word},
+    readiness::{FirstStart, HaltOrders, Owned, Past, Prohibitions, Quarantine, Succession, Word},
 };
 use crate::values::{
     BlockId, DenialCode, EMPTY_SINCE_8, EMPTY_SINCE_9, EMPTY_SINCE_11, EMPTY_SINCE_12, Halt, Intervention,
@@ -37,7 +37,7 @@ unchanged! {
     u64, Halt, HaltOrders, Quarantine, FirstStart, Vec<Intervention>, Vec<Equivocation>, TransactionId,
     ProposalId, Partial, Proposal, Outpoint, GapHold, LostHistory, SourceNames, KeyDate, ApprovalRecord,
     CertificateRecord, OutboxRecord, Statement, ParentRecord, VolumeEntry, Objection, Script, RefusedEvent,
-    AuditLog, Refusals, PeerLog, Owned, Ruling
+    AuditLog, Refusals, PeerLog, Owned, Ruling, Prohibitions
 }
 
 /// Up to version 11, its policy had no lanes. The record ends with its policy.

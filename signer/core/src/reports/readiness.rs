@@ -67,6 +67,13 @@ pub struct SignedPolicyView {
     pub baseline: Option<igra_group::Digest>,
 }
 
+impl QuarantineView {
+    /// Whether the member waits for [`Missing::Confirmation`].
+    pub fn needs_confirmation(&self) -> bool {
+        self.missing.contains(&Missing::Confirmation)
+    }
+}
+
 impl<R: Rules> Coordinator<R> {
     /// The baseline with its file, while a later policy waits for its delay.
     pub fn baseline(&self) -> Option<(&PolicySignature, &str)> {

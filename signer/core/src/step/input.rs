@@ -226,4 +226,9 @@ pub enum Input {
     /// Whether memory is so short that this signer proposes a consolidation only if a payment needs it, and slows sweeps
     /// and migrations down.
     MemoryShort(bool),
+    /// An administrator says that a store in quarantine has every cancel, veto, freeze and timelock that must still hold.
+    ConfirmRecords {
+        /// The administrator's reason, which is never deleted.
+        reason: String,
+    },
 }

@@ -43,6 +43,7 @@ mod owners;
 mod paid_elsewhere;
 mod parents;
 mod pool;
+mod prohibitions;
 mod promises;
 mod proofs;
 mod proposing;

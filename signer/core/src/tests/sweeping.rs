@@ -65,6 +65,7 @@ fn sweeping_from(coins: impl Fn(&Signer) -> Vec<Coin>) -> (Signer, Proposal) {
     signer.take(Input::Chain(tip_at(100)));
     let all = coins(&signer);
     signer.wallet(all);
+    signer.confirm_records();
     let step = signer.take_and_sign(Input::Drawn([7; 32]));
     let [sweep] = step.proposals().try_into().unwrap();
     assert!(step.sent_kinds().contains(&MessageKind::Approve), "{step:?}");
@@ -361,6 +362,7 @@ fn after_another_lost_promise_the_old_sweep_does_not_count() {
     signer.take(Input::Drawn([8; 32]));
     // The store had lost the epoch of that message too, so the others have to say hello to the epoch above it.
     signer.greeted();
+    signer.confirm_records();
     signer.accept(1, 110, 150, &[&sweep]);
     shows(&mut signer, 150, vec![coin_made_by(&sweep, 110)]);
     assert_eq!(signer.coordinator.facts().missing(), [Missing::Coins { unswept: 1, of: 1 }]);

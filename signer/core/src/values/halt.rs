@@ -79,6 +79,8 @@ pub enum InterventionKind {
     Unpaid,
     /// The policy was confirmed as the newest that the owners have signed, so the signer approves and signs under it.
     PolicyConfirmed,
+    /// A new or restored database was declared to have every cancel, veto, freeze and timelock that must still hold.
+    RecordsConfirmed,
 }
 
 /// Why a signer suspects that its database has lost signing records.

@@ -78,6 +78,14 @@ pub async fn release_quarantine(order: Admitted) -> Result<Json<GroupAnswer>, Ap
     obey(&order.api, Input::ReleaseQuarantine { reason: reason_of(&order)? }).await
 }
 
+/// The administrator vouches that the signer has everything that people have forbidden.
+pub async fn confirm_records(order: Admitted) -> Result<Json<GroupAnswer>, ApiError> {
+    let too_early = "this signer has not read the chain yet: wait until its Kaspa node is synced, and retry";
+    let confirmed = order.api.handle.order(Input::ConfirmRecords { reason: reason_of(&order)? }).await?;
+    confirmed.map_err(|why| ApiError::nothing_to_do(&why, too_early))?;
+    group_after_order(&order.api).await
+}
+
 /// The administrator vouches that the predecessor pays nothing more, and that this signer knows what it paid.
 pub async fn release_predecessor(order: Admitted) -> Result<Json<GroupAnswer>, ApiError> {
     obey(&order.api, Input::ReleasePredecessor { reason: reason_of(&order)? }).await

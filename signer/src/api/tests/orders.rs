@@ -34,7 +34,9 @@ async fn orders_need_the_role_admin_and_a_reason_and_say_when_nothing_is_to_be_d
 
     assert_eq!((status, &cleared["halt"]), (StatusCode::OK, &json!(null)));
     let reason = json!({"reason": "the disk was replaced"}).to_string();
-    for path in ["/v1/halt/clear", "/v1/quarantine/release", "/v1/predecessor/release"] {
+    for path in
+        ["/v1/halt/clear", "/v1/quarantine/release", "/v1/quarantine/confirm", "/v1/predecessor/release"]
+    {
         let (status, body) = order(path, ADMIN, &reason).await;
         assert_eq!((status, refused(&body).0.as_str()), (StatusCode::CONFLICT, "nothing_to_do"));
         assert_eq!(body["details"]["why"], "nothing_to_clear");
@@ -81,7 +83,13 @@ async fn an_administrators_token_is_good_for_one_member() {
 async fn without_tokens_nobody_gives_orders_if_coins_have_value() {
     let api = serve(Loop::default(), Access::Open { orders: false }, often()).await;
     let order = json!({"reason": "I feel like it"}).to_string();
-    for path in ["/v1/halt", "/v1/halt/clear", "/v1/quarantine/release", "/v1/predecessor/release"] {
+    for path in [
+        "/v1/halt",
+        "/v1/halt/clear",
+        "/v1/quarantine/release",
+        "/v1/quarantine/confirm",
+        "/v1/predecessor/release",
+    ] {
         let answer = api.send(Method::POST, path, None, &order).await;
         assert_eq!((answer.status, refused(&answer.json()).0.as_str()), (StatusCode::FORBIDDEN, "forbidden"));
     }

@@ -44,6 +44,9 @@ pub enum Missing {
         /// The request's event key.
         event: EventKey,
     },
+    /// The cancels, vetoes, freezes and timelock that the database may have lost. Either more than n − q other members
+    /// are able to sign, which shows that they have kept theirs, or an administrator confirms the database.
+    Confirmation,
 }
 
 impl<R: Rules> Facts<'_, R> {
@@ -94,10 +97,12 @@ impl<R: Rules> Facts<'_, R> {
             missing.push(Missing::Hello);
         }
         let stays = self.readiness.own_tag().map_or(Some(Missing::Tag), |tag| self.stays(&tag));
-        if self.waits_for_node(!missing.is_empty() || stays.is_some()) {
+        let is_unconfirmed = self.needs_confirmation();
+        if self.waits_for_node(!missing.is_empty() || stays.is_some() || is_unconfirmed) {
             missing.push(Missing::Node);
         }
         missing.extend(stays);
+        missing.extend(is_unconfirmed.then_some(Missing::Confirmation));
         missing
     }
 

@@ -8,6 +8,8 @@ impl<R: Rules> Coordinator<R> {
         if !R::holds(Rule::Quarantine) {
             return;
         }
+        let prohibitions = self.facts().prohibitions_after(cause);
+        self.readiness.set_prohibitions(prohibitions, &mut self.out);
         self.readiness.suspect(cause, &self.setup, &mut self.out);
         self.miss_what_ended();
         self.gaps.end_hold(&mut self.out);
@@ -73,6 +75,20 @@ impl<R: Rules> Coordinator<R> {
         Ok(())
     }
 
+    pub(crate) fn on_confirm_records(&mut self, reason: String) -> Result<(), Ignored> {
+        // The node may still show a loss, which would undo the confirmation.
+        if !self.chain.is_read() || self.readiness.first_start == FirstStart::Undecided {
+            return Err(Ignored::NotFollowed);
+        }
+        if self.readiness.prohibitions != Prohibitions::Kept {
+            let about = "its cancels, vetoes, freezes and timelock".to_owned();
+            self.intervene(InterventionKind::RecordsConfirmed, about, reason);
+            self.readiness.set_prohibitions(Prohibitions::Kept, &mut self.out);
+            self.leave_due();
+        }
+        Ok(())
+    }
+
     pub(crate) fn end_quarantine(&mut self, is_released: bool) {
         self.readiness.end_quarantine(is_released, &mut self.out);
         self.gaps.histories.clear();
@@ -83,6 +99,10 @@ impl<R: Rules> Coordinator<R> {
 
     /// Leaves quarantine if there is nothing left to wait for.
     pub(crate) fn leave_due(&mut self) {
+        // This is recorded, so that a peer may go down during the sweep.
+        if !self.facts().needs_confirmation() {
+            self.readiness.set_prohibitions(Prohibitions::Kept, &mut self.out);
+        }
         if self.readiness.quarantine.is_some() && self.facts().missing().is_empty() {
             self.out.note(Note::QuarantineLeft);
             self.end_quarantine(false);

@@ -1,4 +1,4 @@
-//! Exchanges the health of members, for people to see. No approval depends on it, so a false report does no harm.
+//! Exchanges the health of members, for people to see, and so that a member in quarantine learns who has kept its store.
 
 use crate::prelude::*;
 

@@ -99,6 +99,13 @@ impl Peers {
         self.known.get(&member).and_then(|peer| peer.hello.as_ref()).is_none_or(|hello| hello.tag.is_some())
     }
 
+    /// Whether a member says that it would sign. A hello without a tag says less, because a member that has lost its
+    /// store has no tag until its node answers. But the first releases say nothing else.
+    pub(crate) fn shows_kept_store(&self, member: MemberIndex) -> bool {
+        let by_hello = || self.is_version_0_1(&member) && !self.may_have_forgotten(member);
+        self.is_up(&member) && self.ability(member).map_or_else(by_hello, |said| said.trouble().is_none())
+    }
+
     pub(crate) fn set_up(&mut self, member: MemberIndex, up: bool, now: UnixSeconds) {
         let peer = self.peer(member);
         (peer.up, peer.reminded, peer.asked, peer.told.last_heard) = (up, false, false, Some(now));

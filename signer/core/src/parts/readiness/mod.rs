@@ -29,6 +29,8 @@ pub(crate) struct Readiness {
     pub handshake_done: bool,
     pub first_start: FirstStart,
     pub quarantine: Option<Quarantine>,
+    /// A quarantine lasts until they are kept.
+    pub prohibitions: Prohibitions,
     pub past: Past,
     /// The state of the move from the predecessor, if the group has one.
     pub inheritance: Option<Succession>,
@@ -62,6 +64,7 @@ impl Readiness {
             interventions: take(&mut records.interventions),
             first_start: records.first_start.unwrap_or_default(),
             quarantine: records.quarantine.take(),
+            prohibitions: records.prohibitions,
             past: records.past.unwrap_or_default(),
             confirmed_successor: records.successor.take(),
             owned: records.owned.take(),

@@ -76,7 +76,14 @@ impl Readiness {
             self.past.swept_from = out.epoch;
         }
         self.quarantine = None;
+        self.set_prohibitions(Prohibitions::Kept, out);
         out.write_all([Row::past(&self.past), Row::end_quarantine()]);
+    }
+
+    pub(crate) fn set_prohibitions(&mut self, state: Prohibitions, out: &mut Out) {
+        if std::mem::replace(&mut self.prohibitions, state) != state {
+            out.write(Row::prohibitions(state));
+        }
     }
 
     pub(crate) fn set_first_start(&mut self, first_start: FirstStart, out: &mut Out) {

@@ -12,6 +12,8 @@ enum Obstacle {
     Halted(Option<String>),
     AwaitsPolicy,
     Quarantined,
+    /// Its quarantine does not end with the sweep.
+    Unconfirmed,
     AwaitsPredecessor,
     NodeDown,
     SignerDown,
@@ -70,6 +72,11 @@ impl Case<'_> {
     fn obstacle(&self, member: &MemberView) -> Option<Obstacle> {
         let refusal = self.event.refusals.iter().find(|(of, _)| *of == member.index);
         let refused = || refusal.and_then(|(_, code)| self.refused(member, *code));
+        if member.index == self.group.me
+            && self.group.quarantine.as_ref().is_some_and(|it| it.needs_confirmation())
+        {
+            return Some(Obstacle::Unconfirmed);
+        }
         if member.trouble == Some(Trouble::AwaitsPolicy) {
             return Some(Obstacle::AwaitsPolicy);
         }
@@ -163,7 +170,7 @@ impl Obstacle {
         match self {
             Self::Halted(_) => Reason::Halted,
             Self::AwaitsPolicy => Reason::AwaitsPolicy,
-            Self::Quarantined => Reason::Quarantined,
+            Self::Quarantined | Self::Unconfirmed => Reason::Quarantined,
             Self::AwaitsPredecessor => Reason::AwaitsPredecessor,
             Self::NodeDown => Reason::NodeDown,
             Self::SignerDown => Reason::SignerDown,
@@ -183,6 +190,9 @@ impl Obstacle {
                 format!("{name} has not had its owners' policy confirmed or cannot read it")
             }
             Self::Quarantined => format!("{name} is in quarantine"),
+            Self::Unconfirmed => {
+                format!("{name} is in quarantine and may have lost cancels, vetoes and freezes")
+            }
             Self::AwaitsPredecessor => format!("{name} is waiting for the funds of the group's predecessor"),
             Self::NodeDown => format!("{name}'s Kaspa node is down or not synced"),
             Self::SignerDown => format!("{name}'s signer is not responding"),
@@ -201,6 +211,9 @@ impl Obstacle {
             Self::AwaitsPolicy => format!("run `igra-signer policy status` at {name}"),
             Self::Quarantined => {
                 format!("wait until the group has swept its UTXOs, which ends the quarantine of {name}")
+            }
+            Self::Unconfirmed => {
+                format!("run `igra recover` (without a backup, `igra-signer quarantine status` at {name})")
             }
             Self::AwaitsPredecessor => {
                 format!("run `igra-signer predecessor status` at {name} to see which UTXOs are missing")

@@ -330,6 +330,11 @@ impl Signer {
         }
     }
 
+    /// An administrator confirms that nothing forbidden was lost with the store.
+    pub(crate) fn confirm_records(&mut self) -> Step {
+        self.take(Input::ConfirmRecords { reason: "anna: nothing was forbidden".to_owned() })
+    }
+
     /// Restarts from the written rows. Then the others say hello.
     pub(crate) fn restart(&mut self) -> Step {
         let mut step = self.restart_alone(StoreWarnings::default());

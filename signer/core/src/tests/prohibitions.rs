@@ -1,0 +1,167 @@
+//! Tests that a member which may have lost cancels, vetoes or freezes stays in quarantine after its sweep.
+
+use igra_tx::ProposalKind;
+
+use super::{
+    kit::{ended_there, group},
+    sweeping::{coins, sweep_of},
+    *,
+};
+use crate::{EndedEvent, InterventionKind, Missing, StoreWarnings, Trouble, messages::Ability};
+
+#[test]
+fn an_empty_store_of_a_group_that_has_paid_approves_no_payment_until_it_is_confirmed() {
+    let mut signer = lost(3, 2);
+    sweep(&mut signer);
+    assert_eq!(signer.coordinator.facts().missing(), [Missing::Confirmation]);
+    assert!(!may_pay(&signer));
+
+    assert_eq!([signer.confirm_records().ignored(), signer.confirm_records().ignored()], [None, None]);
+
+    assert!(may_pay(&signer));
+    let kinds = Vec::from_iter(signer.coordinator.view().interventions.iter().map(|it| it.kind));
+    assert_eq!(kinds, [InterventionKind::RecordsConfirmed]);
+}
+
+#[test]
+fn a_confirmation_does_not_replace_the_sweep() {
+    let mut signer = lost(3, 2);
+
+    signer.confirm_records();
+
+    assert!(!waits(&signer) && !may_pay(&signer));
+    sweep(&mut signer);
+    assert!(may_pay(&signer));
+}
+
+#[test]
+fn so_many_peers_must_be_able_that_each_quorum_has_one() {
+    for (members, quorum, needed) in [(3, 2, 2), (3, 3, 1), (4, 3, 2), (5, 3, 3), (5, 4, 2)] {
+        let mut signer = lost(members, quorum);
+
+        let enough = (1..members).find(|peer| {
+            reports(&mut signer, *peer, None);
+            !waits(&signer)
+        });
+
+        assert_eq!(enough, Some(needed), "{quorum} of {members}");
+    }
+}
+
+#[test]
+fn a_peer_that_may_have_lost_its_store_too_does_not_count() {
+    use Trouble::*;
+    for trouble in [Starting, NodeDown, Quarantined, Halted, AwaitsPolicy, LacksHistory, Other] {
+        let mut signer = lost(3, 2);
+
+        reports(&mut signer, 1, None);
+        reports(&mut signer, 2, Some(trouble));
+
+        assert!(waits(&signer), "{trouble:?}");
+    }
+}
+
+#[test]
+fn a_hello_alone_counts_only_from_the_first_releases() {
+    for (software, tag, counts) in
+        [("0.1.0", None, true), ("0.1.0", Some([1; 32]), false), ("0.2.0", None, false)]
+    {
+        let mut signer = lost(3, 3);
+        let mut hello = signer.hello();
+        (hello.software, hello.tag) = (software.to_owned(), tag);
+
+        signer.take(Input::PeerUp(MemberIndex(1)));
+        signer.hear(1, &Message::Hello(hello));
+
+        assert_eq!(waits(&signer), !counts, "{software} {tag:?}");
+    }
+}
+
+#[test]
+fn the_wait_and_its_end_outlast_a_restart_while_the_peers_are_down() {
+    let mut signer = lost(3, 2);
+    signer.restart();
+    assert!(waits(&signer));
+    [1, 2].into_iter().for_each(|peer| reports(&mut signer, peer, None));
+    signer.take(Input::Chain(tip_at(101)));
+
+    signer.restart_alone(StoreWarnings::default());
+
+    assert!(!waits(&signer));
+}
+
+#[test]
+fn a_restored_store_waits_too_and_cannot_be_confirmed_before_its_node_has_answered() {
+    for backup in [true, false] {
+        let mut signer = Signer::new(0, Q2);
+        signer.restart_alone(StoreWarnings { backup, other_volume: !backup });
+
+        assert_eq!(signer.confirm_records().ignored(), Some(Ignored::NotFollowed));
+        assert!(waits(&signer));
+    }
+}
+
+#[test]
+fn a_wallet_that_was_only_funded_or_spent_by_hand_needs_no_confirmation() {
+    let mut signer = emptied(3, 2);
+    let by_hand = Proposal { payload: Vec::new(), ..proposal_from(&signer, &event(1), 40) };
+    signer.accept(9, 50, 100, &[&by_hand]);
+    signer.wallet(coins(&signer));
+
+    sweep(&mut signer);
+
+    assert!(may_pay(&signer));
+}
+
+#[test]
+fn after_a_gap_only_a_history_without_payments_ends_the_wait() {
+    for has_paid in [true, false] {
+        let mut signer = emptied(3, 2);
+        signer.take(Input::Chain(ChainUpdate { gapless: false, since_birthday: false, ..tip_at(100) }));
+        signer.wallet(coins(&signer));
+        assert!(waits(&signer));
+        let transaction = proposal_from(&signer, &event(1), 40).transaction_id();
+        let paid = EndedEvent { event: key(&event(1)), transaction, kind: ProposalKind::Pay, daa_score: 5 };
+
+        signer.take(ended_there(Vec::from_iter(has_paid.then_some(paid))));
+        signer.take(Input::HistoryKnown { through: 100, reason: "anna".to_owned() });
+
+        assert_eq!(waits(&signer), has_paid);
+    }
+}
+
+/// A member with an empty store, whose node shows a payment of its group.
+fn lost(members: u8, quorum: u8) -> Signer {
+    let mut signer = emptied(members, quorum);
+    let payment = proposal_from(&signer, &event(1), 40);
+    signer.accept(9, 50, 100, &[&payment]);
+    signer.wallet(coins(&signer));
+    signer
+}
+
+fn emptied(members: u8, quorum: u8) -> Signer {
+    let mut signer = Signer::of(group(members, quorum, Some(quorum)), 0, policy());
+    signer.rows.clear();
+    signer.restart();
+    signer
+}
+
+fn sweep(signer: &mut Signer) {
+    signer.take(Input::Drawn([7; 32]));
+    let sweep = sweep_of(signer, &coins(signer), &[signer.coordinator.readiness.own_tag().unwrap()]);
+    signer.accept(1, 110, 150, &[&sweep]);
+    signer.wallet_at(149, signer.made_by(&sweep, 110));
+}
+
+fn reports(signer: &mut Signer, peer: u8, trouble: Option<Trouble>) {
+    signer.take(Input::PeerUp(MemberIndex(peer)));
+    signer.hear(peer, &Message::Ability(Ability::of(trouble)));
+}
+
+fn waits(signer: &Signer) -> bool {
+    signer.coordinator.view().quarantine.unwrap().needs_confirmation()
+}
+
+fn may_pay(signer: &Signer) -> bool {
+    signer.coordinator.facts().may_promise(ProposalKind::Pay).is_ok()
+}
