@@ -4,6 +4,7 @@ mod bustle;
 mod crowd;
 mod forget;
 mod fork;
+mod nonstandard;
 mod riches;
 
 use std::{

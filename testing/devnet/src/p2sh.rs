@@ -25,18 +25,45 @@ pub fn spend(
     selector: &[u8],
     redeem_script: &[u8],
 ) -> anyhow::Result<Transaction> {
-    let inputs = vec![TransactionInput::new(kaspa::outpoint(utxo.outpoint), Vec::new(), sequence, SIG_OPS)];
     let outputs =
         outputs.iter().map(|it| TransactionOutput::new(it.amount.0, kaspa::script_public_key(&it.script)));
-    let mut transaction =
-        Transaction::new(kaspa::VERSION, inputs, outputs.collect(), 0, SUBNETWORK_ID_NATIVE, 0, Vec::new());
-    let populated = PopulatedTransaction::new(&transaction, vec![kaspa::utxo_entry(utxo)]);
-    let hash = calc_schnorr_signature_hash(&populated, 0, SIG_HASH_ALL, &SigHashReusedValuesUnsync::new());
+    let transaction = Transaction::new(
+        kaspa::VERSION,
+        Vec::new(),
+        outputs.collect(),
+        0,
+        SUBNETWORK_ID_NATIVE,
+        0,
+        Vec::new(),
+    );
+    with_input(transaction, utxo, sequence, keys, selector, redeem_script)
+}
+
+/// Appends a signed input to a transaction whose other inputs need no signature.
+pub fn with_input(
+    mut transaction: Transaction,
+    utxo: &Coin,
+    sequence: u64,
+    keys: &[Keypair],
+    selector: &[u8],
+    redeem_script: &[u8],
+) -> anyhow::Result<Transaction> {
+    let at = transaction.inputs.len();
+    transaction.inputs.push(TransactionInput::new(
+        kaspa::outpoint(utxo.outpoint),
+        Vec::new(),
+        sequence,
+        SIG_OPS,
+    ));
+    transaction.finalize();
+    // A signature covers only the UTXO of its own input.
+    let populated = PopulatedTransaction::new(&transaction, vec![kaspa::utxo_entry(utxo); at + 1]);
+    let hash = calc_schnorr_signature_hash(&populated, at, SIG_HASH_ALL, &SigHashReusedValuesUnsync::new());
     let mut pushes = ScriptBuilder::new();
     for key in keys {
         pushes.add_data(&[&sign(key, &SigHash(hash.as_bytes())).0[..], &[SIG_HASH_ALL.to_u8()]].concat())?;
     }
-    transaction.inputs[0].signature_script =
+    transaction.inputs[at].signature_script =
         pay_to_script_hash_signature_script(redeem_script.to_vec(), pushes.add_ops(selector)?.drain())?;
     Ok(transaction)
 }

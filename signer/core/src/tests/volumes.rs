@@ -4,6 +4,7 @@ use super::*;
 use crate::Step;
 
 pub(super) const MINUTE: u64 = 60;
+const DAY: u64 = 86_400;
 
 /// A policy that lets the group pay one event of 5 KAS within this many seconds.
 pub(super) fn one_in(seconds: u64) -> Policy {
@@ -110,6 +111,58 @@ fn no_payment_is_forgotten_after_a_clock_was_ahead_for_a_while() {
     signer.now.utc = right;
     signer.after(1);
     assert_eq!(state(&signer, &event(2)), SessionState::Held);
+}
+
+#[test]
+fn a_payment_counts_for_its_whole_window_however_fast_the_chain_is() {
+    for blocks_per_second in [10, 25, 100, 1_000] {
+        let mut signer = paid_at(one_in(DAY), 100, 101);
+        wait(&mut signer, DAY - 1);
+
+        finalise_another_payment(&mut signer, DAY * blocks_per_second);
+        assert_eq!(used(&signer), 2 * event(1).payment.amount.0, "{blocks_per_second}");
+        signer.take(Input::Policy(one_in(MINUTE)));
+        signer.take(Input::Policy(one_in(DAY)));
+        assert_eq!(used(&signer), 2 * event(1).payment.amount.0, "{blocks_per_second}");
+        signer.restart_under(one_in(DAY), Default::default());
+        assert_eq!(used(&signer), 2 * event(1).payment.amount.0, "{blocks_per_second}");
+
+        wait(&mut signer, 1);
+        assert_eq!(used(&signer), event(1).payment.amount.0);
+    }
+}
+
+#[test]
+fn a_payment_leaves_the_store_after_a_week_by_both_the_chain_and_the_clock() {
+    for (days, kept) in [(6, 2), (8, 1)] {
+        let mut signer = paid_at(one_in(MINUTE), 100, 101);
+        wait(&mut signer, days * DAY);
+
+        finalise_another_payment(&mut signer, days * DAY * 100);
+
+        assert_eq!(signer.rows.keys().filter(|(family, _)| *family == Family::Paid).count(), kept);
+    }
+}
+
+#[test]
+fn a_payment_that_a_wrong_clock_dated_far_ahead_does_not_count_until_then() {
+    let mut signer = paid_at(one_in(MINUTE), 100, 101);
+    signer.now.utc.0 -= 30 * DAY;
+
+    signer.accept(2, 30_000, 30_001, &[]);
+
+    assert_eq!(used(&signer), 0);
+}
+
+fn finalise_another_payment(signer: &mut Signer, daa_score: u64) {
+    let view = view_of(100, [coin(&signer.group, 20, 30)]);
+    let payment = draft(&signer.group, &view, &[event(3).payment]).unwrap();
+    signer.accept(2, daa_score, daa_score + 40, &[&payment]);
+}
+
+/// The sompi that count against a limit of one day.
+fn used(signer: &Signer) -> u64 {
+    signer.coordinator.policy.volumes.used(&one_in(DAY).volumes[0], &event(2), &[], signer.now.utc).0
 }
 
 #[test]

@@ -4,6 +4,7 @@
 mod birthday;
 mod catching_up;
 mod edge;
+mod imitations;
 mod owners;
 mod proxy;
 mod slow;
@@ -258,7 +259,8 @@ async fn a_block_with_a_script_that_has_no_address_does_not_stop_the_edge() {
     mine_unprintable(&node).await;
     node.mine(3).await.unwrap();
 
-    assert_eq!(edge.accepted(&transaction).await.0.payload, transaction.proposal.payload);
+    let (accepted, _) = edge.accepted(&transaction).await;
+    assert_eq!((accepted.by_group, &accepted.payload), (true, &transaction.proposal.payload));
     let (rpc, level) = (node.rpc().await.unwrap(), Some(RpcDataVerbosityLevel::High));
     let short_way =
         rpc.get_virtual_chain_from_block_v2(Hash::from_bytes(*before.as_bytes()), level, None).await;

@@ -54,6 +54,11 @@ impl Owners {
         self.keys.keys().take(2).copied().collect()
     }
 
+    /// Their keys.
+    pub fn first_two_keys(&self) -> Vec<Keypair> {
+        self.keys.values().take(2).copied().collect()
+    }
+
     /// A payment signed by two of the owners.
     pub fn pay(&self, wallet: &WalletUpdate) -> SignedTransaction {
         let coins = wallet.coins.iter().map(|coin| (coin.outpoint, coin.clone())).collect();

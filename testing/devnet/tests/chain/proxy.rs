@@ -13,10 +13,12 @@ use std::{
 
 use futures::{Stream, StreamExt, future::ready};
 use igra_devnet::Node;
+use kaspa_consensus_core::utxo::utxo_inquirer::UtxoInquirerError;
 use kaspa_grpc_core::{
     RPC_MAX_MESSAGE_SIZE,
     protowire::{
-        GetUtxosByAddressesResponseMessage, KaspadRequest, KaspadResponse, RpcError,
+        GetUtxoReturnAddressResponseMessage, GetUtxosByAddressesResponseMessage, KaspadRequest,
+        KaspadResponse, RpcError,
         kaspad_response::Payload,
         rpc_client::RpcClient,
         rpc_server::{Rpc, RpcServer},
@@ -44,6 +46,8 @@ pub enum Mischief {
     None,
     HoldCoins,
     RefuseCoins,
+    /// As a node does whose chain has lost the accepting block.
+    RefuseReturnAddresses,
     HoldSubmissions,
     /// Each page of the virtual chain takes [`SLOW`].
     SlowChain,
@@ -161,6 +165,12 @@ impl Shared {
                 self.met.send_modify(|met| *met += 1);
                 // The proxy is gone if this fails, and nobody hears the answer.
                 let _ = self.mischief.subscribe().wait_for(|now| *now != mischief).await;
+            }
+            (Some(Payload::GetUtxoReturnAddressResponse(_)), Mischief::RefuseReturnAddresses) => {
+                let error = Some(RpcError { message: UtxoInquirerError::NoTxAtScore.to_string() });
+                let refusal = GetUtxoReturnAddressResponseMessage { return_address: String::new(), error };
+                answer.payload = Some(Payload::GetUtxoReturnAddressResponse(refusal));
+                self.met.send_modify(|met| *met += 1);
             }
             (_, _) => {}
         }
