@@ -1,49 +1,27 @@
 //! Reads what the virtual chain has accepted since a block, and keeps what concerns the group or its predecessor.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    time::Duration,
-};
+pub(super) mod walk;
 
-use futures::{StreamExt, TryStreamExt, stream};
+use std::time::Duration;
+
 use igra_core::{AcceptedBlock, AcceptedTransaction, BlockId, UnixSeconds};
 use igra_tx::{Outpoint, kaspa};
 use kaspa_consensus_core::{
     Hash,
-    tx::{Transaction, UtxoEntry},
+    tx::{ScriptPublicKey, Transaction, UtxoEntry},
 };
 use kaspa_grpc_client::GrpcClient;
 use kaspa_rpc_core::{
-    GetVirtualChainFromBlockV2Response, RpcAcceptedTransactionIds, RpcBlock,
-    RpcChainBlockAcceptedTransactions, RpcDataVerbosityLevel, RpcHeader, RpcOptionalTransaction,
-    RpcOptionalTransactionInput, RpcTransaction, api::rpc::RpcApi,
+    GetVirtualChainFromBlockV2Response, RpcBlock, RpcChainBlockAcceptedTransactions, RpcDataVerbosityLevel,
+    RpcHeader, RpcOptionalTransaction, RpcOptionalTransactionInput, api::rpc::RpcApi,
 };
 
-use super::{
-    NodeError,
-    concern::Concern,
-    place::Place,
-    reserve::{ReserveSpend, ShownInput},
-    rpc::Line,
-    witness::{Seen, Via},
-};
+use super::{NodeError, concern::Concern, place::Place, reserve::ReserveSpend, rpc::Line, witness::Seen};
 
 const METHOD: &str = "get_virtual_chain_from_block_v2";
 
 /// An answer has up to some thousand blocks with their transactions.
 pub(super) const LIMIT: Duration = Duration::from_secs(15);
-
-/// How many blocks of the virtual chain are asked for at once, if they have to be read one by one. With one at a time,
-/// a node that is 100 ms away would make blocks faster than they are read.
-const AT_ONCE: usize = 32;
-/// The same for the blocks that each of them merges.
-const MERGED_AT_ONCE: usize = 4;
-
-/// An accepted transaction as one merged block has it.
-type Merged = (AcceptedTransaction, Via);
-
-/// What some merged blocks have of the accepted transactions.
-type Walked = (Vec<Merged>, Vec<ReserveSpend>);
 
 /// The changes between one place on the virtual chain and a later one.
 #[derive(Default)]
@@ -58,6 +36,8 @@ pub(super) struct Advance {
     pub joined: Vec<Place>,
     /// The spends from the reserve, each with the block that accepted it.
     pub reserve_spends: Vec<(Place, ReserveSpend)>,
+    /// It ends before a block that could not be read.
+    pub is_cut: bool,
 }
 
 impl Advance {
@@ -96,10 +76,13 @@ fn read(answer: &GetVirtualChainFromBlockV2Response, concern: &Concern) -> Resul
         let (place, mut transactions) = (place(hash, accepted)?, Vec::new());
         // Nearly all transactions are from others, and need no copy.
         for shown in accepted.accepted_transactions.iter().filter(|shown| concerns(shown, concern)) {
-            let spent: Vec<Option<UtxoEntry>> = shown.inputs.iter().map(spent_by).collect();
+            let entries: Option<Vec<UtxoEntry>> = shown.inputs.iter().map(spent_by).collect();
+            let entries = entries.ok_or_else(|| lacks("spent UTXO"))?;
+            let spent = Vec::from_iter(entries.iter().map(|entry| Some(&entry.script_public_key)));
             let transaction = Transaction::try_from(shown.clone()).map_err(|_| lacks("whole transaction"))?;
-            let Some(told) = concern.tell(&transaction, &spent) else { continue };
-            let (inputs, via) = (concern.shares(&told.spends, &spent), concern.via(&transaction, &spent));
+            let Some(mut told) = concern.tell(&transaction, &spent) else { continue };
+            told.signers = concern.signers(&transaction, &entries);
+            let (inputs, via) = (concern.shares(&told.spends, &entries), concern.via(&transaction, &spent));
             advance.seen.extend(Seen::of(&told, place, inputs, Some(via)));
             transactions.push(told);
         }
@@ -124,26 +107,21 @@ fn made(timestamp_ms: u64) -> UnixSeconds {
 fn concerns(shown: &RpcOptionalTransaction, concern: &Concern) -> bool {
     let mut outputs = shown.outputs.iter().filter_map(|output| output.script_public_key.as_ref());
     outputs.any(|script| concern.is_known(script))
-        || shown.inputs.iter().any(|input| spends_known(input, concern) || spends_watched(input, concern))
+        || shown.inputs.iter().any(|input| may_spend_known(input, concern) || spends_watched(input, concern))
 }
 
-fn spends_known(input: &RpcOptionalTransactionInput, concern: &Concern) -> bool {
-    match scripts_of(input) {
-        (Some(spent), _) => concern.is_known(spent),
-        (None, signature_script) => concern.reveals_redeem_script(signature_script),
-    }
+fn may_spend_known(input: &RpcOptionalTransactionInput, concern: &Concern) -> bool {
+    spent_script(input).is_none_or(|spent| concern.is_known(spent))
 }
 
 fn reserve_spend(shown: &RpcOptionalTransaction, concern: &Concern) -> Option<ReserveSpend> {
     let outputs =
         shown.outputs.iter().filter_map(|output| output.script_public_key.as_ref().zip(output.value));
-    ReserveSpend::of(concern.reserve.as_ref()?, shown.inputs.iter().map(scripts_of), outputs)
+    ReserveSpend::of(concern.reserve.as_ref()?, shown.inputs.iter().filter_map(spent_script), outputs)
 }
 
-fn scripts_of(input: &RpcOptionalTransactionInput) -> ShownInput<'_> {
-    let entry = input.verbose_data.as_ref().and_then(|data| data.utxo_entry.as_ref());
-    let spent = entry.and_then(|entry| entry.script_public_key.as_ref());
-    (spent, input.signature_script.as_deref().unwrap_or_default())
+fn spent_script(input: &RpcOptionalTransactionInput) -> Option<&ScriptPublicKey> {
+    input.verbose_data.as_ref()?.utxo_entry.as_ref()?.script_public_key.as_ref()
 }
 
 fn spends_watched(input: &RpcOptionalTransactionInput, concern: &Concern) -> bool {
@@ -156,74 +134,6 @@ fn spends_watched(input: &RpcOptionalTransactionInput, concern: &Concern) -> boo
 
 fn spent_by(input: &RpcOptionalTransactionInput) -> Option<UtxoEntry> {
     UtxoEntry::try_from(input.verbose_data.as_ref()?.utxo_entry.clone()?).ok()
-}
-
-/// Gets the same answer from calls that show no addresses: first the ids of each chain block, then the bodies from the
-/// merged blocks.
-pub(super) async fn walk(
-    line: &Line,
-    start: Hash,
-    least_confirmations: Option<u64>,
-    concern: &Concern,
-) -> Result<Advance, NodeError> {
-    let call = |client: GrpcClient| async move {
-        client.get_virtual_chain_from_block(start, true, least_confirmations).await
-    };
-    let answer = line.ask("get_virtual_chain_from_block", LIMIT, call).await?;
-    let mut advance = Advance::removing(&answer.removed_chain_block_hashes);
-    let blocks: Vec<_> =
-        answer.accepted_transaction_ids.iter().map(|accepted| walk_block(line, accepted, concern)).collect();
-    let mut blocks = stream::iter(blocks).buffered(AT_ONCE);
-    while let Some((place, (copies, spends))) = blocks.try_next().await? {
-        advance.reserve_spends.extend(spends.into_iter().map(|spend| (place, spend)));
-        let transactions = once_each(copies);
-        advance
-            .seen
-            .extend(transactions.iter().filter_map(|(told, via)| Seen::of(told, place, Vec::new(), *via)));
-        advance.join(place, transactions.into_iter().map(|(told, _)| told).collect());
-    }
-    Ok(advance)
-}
-
-/// A transaction may be in several merged blocks. Its id does not cover the signature scripts, so a miner can add a
-/// copy that names another account, and these calls do not show which copy was accepted.
-fn once_each(copies: Vec<Merged>) -> Vec<(AcceptedTransaction, Option<Via>)> {
-    let mut vias = BTreeMap::new();
-    for (told, via) in &copies {
-        let agreed = vias.entry(told.id).or_insert(Some(*via));
-        *agreed = agreed.filter(|agreed| agreed == via);
-    }
-    copies.into_iter().filter_map(|(told, _)| vias.remove(&told.id).map(|via| (told, via))).collect()
-}
-
-async fn walk_block(
-    line: &Line,
-    accepted: &RpcAcceptedTransactionIds,
-    concern: &Concern,
-) -> Result<(Place, Walked), NodeError> {
-    let ids: BTreeSet<Hash> = accepted.accepted_transaction_ids.iter().copied().collect();
-    let hash = accepted.accepting_block_hash;
-    let chain_block = header(line, hash).await?;
-    let data = chain_block.verbose_data.as_ref().ok_or_else(|| lacks("merged blocks"))?;
-    let merged = data.merge_set_blues_hashes.iter().chain(&data.merge_set_reds_hashes);
-    let merged: Vec<_> = merged.map(|merged| walk_merged(line, *merged, &ids, concern)).collect();
-    let walked: Vec<Walked> = stream::iter(merged).buffered(MERGED_AT_ONCE).try_collect().await?;
-    let (copies, spends): (Vec<_>, Vec<_>) = walked.into_iter().unzip();
-    Ok((place_in(hash, &chain_block), (copies.concat(), spends.concat())))
-}
-
-/// The transactions with these ids in one merged block, as far as they concern the group.
-async fn walk_merged(
-    line: &Line,
-    hash: Hash,
-    ids: &BTreeSet<Hash>,
-    concern: &Concern,
-) -> Result<Walked, NodeError> {
-    let call = |client: GrpcClient| async move { client.get_block(hash, true).await };
-    let mut bodies = line.ask("get_block", LIMIT, call).await?.transactions;
-    bodies.retain(|body| body.verbose_data.as_ref().is_some_and(|data| ids.contains(&data.transaction_id)));
-    let copies = bodies.iter().filter_map(|body| walk_transaction(body, concern)).collect();
-    Ok((copies, bodies.iter().filter_map(|body| walk_reserve_spend(body, concern)).collect()))
 }
 
 /// The place of a block that the node knows.
@@ -242,29 +152,6 @@ async fn header(line: &Line, hash: Hash) -> Result<RpcBlock, NodeError> {
         .await
 }
 
-/// These calls do not show the coins that an input spends, so the signers stay unknown.
-fn walk_transaction(shown: &RpcTransaction, concern: &Concern) -> Option<Merged> {
-    let pays = shown.outputs.iter().any(|output| concern.is_known(&output.script_public_key));
-    let spends = || shown.inputs.iter().any(|input| concern.reveals_redeem_script(&input.signature_script));
-    let watched = || {
-        let mut outpoints =
-            shown.inputs.iter().map(|input| kaspa::from_outpoint(input.previous_outpoint.into()));
-        outpoints.any(|outpoint| concern.watched.contains(&outpoint))
-    };
-    if !(pays || spends() || watched()) {
-        return None;
-    }
-    let transaction = Transaction::try_from(shown.clone()).ok()?;
-    let told = concern.tell(&transaction, &vec![None; transaction.inputs.len()])?;
-    Some((told, concern.via(&transaction, &[])))
-}
-
-fn walk_reserve_spend(shown: &RpcTransaction, concern: &Concern) -> Option<ReserveSpend> {
-    let inputs = shown.inputs.iter().map(|input| (None, input.signature_script.as_slice()));
-    let outputs = shown.outputs.iter().map(|output| (&output.script_public_key, output.value));
-    ReserveSpend::of(concern.reserve.as_ref()?, inputs, outputs)
-}
-
 pub(super) fn block_id(hash: &Hash) -> BlockId {
     BlockId::from_bytes(hash.as_bytes())
 }
@@ -275,38 +162,4 @@ pub(super) fn hash(block: &BlockId) -> Hash {
 
 fn lacks(field: &'static str) -> NodeError {
     NodeError::Incomplete { method: METHOD, field }
-}
-
-#[cfg(test)]
-mod tests {
-    use igra_scripts::deposit::Account;
-    use igra_tx::TransactionId;
-
-    use super::*;
-
-    #[test]
-    fn copies_of_a_transaction_that_name_different_accounts_name_none() {
-        let coin = Outpoint { transaction: TransactionId::from_bytes([9; 32]), index: 0 };
-        let [real, forged] = [7, 8].map(|number| Via::Account(Account(number), coin));
-        let copies =
-            [(1, forged), (2, real), (1, real), (2, real), (3, Via::Direct), (3, forged), (1, forged)];
-
-        let found = once_each(copies.map(|(id, via)| (deposit(id), via)).to_vec());
-
-        assert_eq!(found, [(deposit(1), None), (deposit(2), Some(real)), (deposit(3), None)]);
-    }
-
-    fn deposit(id: u8) -> AcceptedTransaction {
-        AcceptedTransaction {
-            id: TransactionId::from_bytes([id; 32]),
-            spends: vec![],
-            pays: vec![],
-            outputs: vec![],
-            payload: vec![],
-            by_group: false,
-            by_predecessor: false,
-            signers: vec![],
-            body: vec![],
-        }
-    }
 }

@@ -1,5 +1,7 @@
 //! Finds the transactions that concern a group, and makes what the core is told about them.
 
+mod own_coins;
+
 use std::sync::Arc;
 
 use igra_core::AcceptedTransaction;
@@ -9,10 +11,11 @@ use igra_tx::{Outpoint, Script, kaspa, signers_of};
 use kaspa_consensus_core::tx::{ScriptPublicKey, Transaction, UtxoEntry};
 use kaspa_txscript::{pay_to_script_hash_script, script_class::ScriptClass};
 
+use self::own_coins::OwnCoins;
 use super::{watched::Watched, witness::Via};
 
-/// A signature with its hash type.
-const SIGNATURE_BYTES: usize = 65;
+/// The script of the UTXO that an input spends, if that is known.
+type Spent<'a> = Option<&'a ScriptPublicKey>;
 
 /// Recognises transactions that spend coins of a group or of its predecessor, or that pay one of them.
 pub(super) struct Concern {
@@ -21,6 +24,7 @@ pub(super) struct Concern {
     theirs: Option<Owner>,
     deposits: Deposits,
     pub(super) watched: Watched,
+    pub(super) own_coins: OwnCoins,
     /// The core is not told of its spends.
     pub(super) reserve: Option<Arc<Reserve>>,
 }
@@ -41,18 +45,18 @@ impl Owner {
         *script == self.script
     }
 
-    /// An input that spends a coin of the wallet pushes the redeem script last. It is not enough that its bytes are at
-    /// the end: anybody can push them as a part of something longer, and the transaction would wrongly count as the
-    /// wallet's.
-    fn is_revealed_by(&self, signature_script: &[u8]) -> bool {
-        kaspa::last_push(signature_script).is_some_and(|pushed| pushed == self.redeem_script)
+    fn spends(&self, spent: &[Spent<'_>]) -> bool {
+        spent.contains(&Some(&self.script))
     }
 
-    fn spends(&self, transaction: &Transaction, spent: &[Option<UtxoEntry>]) -> bool {
+    /// An input that spends a coin of the wallet pushes the redeem script last, but so can a stranger's.
+    fn may_spend(&self, transaction: &Transaction, spent: &[Spent<'_>]) -> bool {
         let mut inputs = transaction.inputs.iter().enumerate();
-        inputs.any(|(at, input)| match spent.get(at).and_then(Option::as_ref) {
-            Some(entry) => self.owns(&entry.script_public_key),
-            None => self.is_revealed_by(&input.signature_script),
+        inputs.any(|(at, input)| match spent.get(at).copied().flatten() {
+            Some(script) => self.owns(script),
+            None => {
+                kaspa::last_push(&input.signature_script).is_some_and(|pushed| pushed == self.redeem_script)
+            }
         })
     }
 }
@@ -61,7 +65,15 @@ impl Concern {
     pub(super) fn of(group: &Group, watched: Watched) -> Self {
         let theirs = group.predecessor().map(|predecessor: &Predecessor| Owner::of(&predecessor.wallet));
         let (ours, deposits) = (Owner::of(group.wallet()), Deposits::of(group.wallet()));
-        Self { group: group.clone(), ours, theirs, deposits, watched, reserve: None }
+        Self {
+            group: group.clone(),
+            ours,
+            theirs,
+            deposits,
+            watched,
+            own_coins: OwnCoins::none(),
+            reserve: None,
+        }
     }
 
     /// Whether this is the script of coins of the group or of its predecessor.
@@ -69,31 +81,35 @@ impl Concern {
         self.owners().any(|owner| owner.owns(script))
     }
 
-    /// Whether this spends such a coin, as far as the signature script shows it.
-    pub(super) fn reveals_redeem_script(&self, signature_script: &[u8]) -> bool {
-        self.owners().any(|owner| owner.is_revealed_by(signature_script))
+    pub(super) fn own_script(&self) -> &ScriptPublicKey {
+        &self.ours.script
+    }
+
+    /// Whether it pays the group or its predecessor, may spend a coin of one of them, or spends a watched coin.
+    pub(super) fn may_concern(&self, transaction: &Transaction, spent: &[Spent<'_>]) -> bool {
+        transaction.outputs.iter().any(|output| self.is_known(&output.script_public_key))
+            || self.owners().any(|owner| owner.may_spend(transaction, spent))
+            || self.watched.is_spent_by(transaction)
+    }
+
+    pub(super) fn may_be_ours(&self, transaction: &Transaction, spent: &[Spent<'_>]) -> bool {
+        self.ours.may_spend(transaction, spent)
     }
 
     fn owners(&self) -> impl Iterator<Item = &Owner> {
         std::iter::once(&self.ours).chain(&self.theirs)
     }
 
-    /// Makes the core's view of an accepted transaction. None if the transaction concerns neither the group nor its
-    /// predecessor and spends no watched coin. `spent` has the coin of each input, if the node shows it.
-    pub(super) fn tell(
-        &self,
-        transaction: &Transaction,
-        spent: &[Option<UtxoEntry>],
-    ) -> Option<AcceptedTransaction> {
-        let by_group = self.ours.spends(transaction, spent);
-        let by_predecessor = self.theirs.as_ref().is_some_and(|owner| owner.spends(transaction, spent));
-        let pays_any = transaction.outputs.iter().any(|output| self.is_known(&output.script_public_key));
-        let concerned = pays_any || by_group || by_predecessor;
-        let pays = self.pays(transaction);
-        let strange = pays.is_empty() && !by_group;
-        if !concerned && !self.watched.is_spent_by(transaction) {
+    /// Makes the core's view of an accepted transaction that may concern it, without the signers. Only `spent` decides
+    /// whose transaction it is, and so whether its payload counts.
+    pub(super) fn tell(&self, transaction: &Transaction, spent: &[Spent<'_>]) -> Option<AcceptedTransaction> {
+        if !self.may_concern(transaction, spent) {
             return None;
         }
+        let by_group = self.ours.spends(spent);
+        let by_predecessor = self.theirs.as_ref().is_some_and(|owner| owner.spends(spent));
+        let pays = self.pays(transaction);
+        let strange = pays.is_empty() && !by_group;
         let inputs = transaction.inputs.iter();
         // The body is for submitting again. Nobody can submit a coinbase, and the group does not need other
         // transactions in which it has no part.
@@ -111,31 +127,31 @@ impl Concern {
             payload: transaction.payload.clone(),
             by_group,
             by_predecessor,
-            signers: self.signers(transaction, spent),
+            signers: Vec::new(),
             body,
         })
     }
 
     /// How an accepted transaction that pays the group arrived. It needs the signature scripts.
-    pub(super) fn via(&self, transaction: &Transaction, spent: &[Option<UtxoEntry>]) -> Via {
+    pub(super) fn via(&self, transaction: &Transaction, spent: &[Spent<'_>]) -> Via {
         // A rescue can pay less than a forward, and nobody may get credit for a UTXO that the group never spends.
         let is_spendable = transaction.outputs.iter().all(|output| Sompi(output.value) >= self.group.dust());
-        match self.deposits.forwarded(transaction).filter(|_| is_spendable) {
+        let forwarded = self.deposits.forwarded(transaction).filter(|(account, _)| {
+            let first = spent.first().copied().flatten().map(kaspa::from_script_public_key);
+            is_spendable && first == Some(self.deposits.script(*account))
+        });
+        match forwarded {
             Some((account, coin)) => Via::Account(account, coin),
             None if transaction.is_coinbase() => Via::Mining,
             None => shared_script(transaction, spent).map_or(Via::Direct, Via::ScriptHash),
         }
     }
 
-    /// How much of each spent coin was the group's, as far as the node shows these coins.
-    pub(super) fn shares(&self, coins: &[Outpoint], spent: &[Option<UtxoEntry>]) -> Vec<(Outpoint, Sompi)> {
+    /// How much of each spent coin was the group's.
+    pub(super) fn shares(&self, coins: &[Outpoint], spent: &[UtxoEntry]) -> Vec<(Outpoint, Sompi)> {
         let share =
             |entry: &UtxoEntry| if self.ours.owns(&entry.script_public_key) { entry.amount } else { 0 };
-        coins
-            .iter()
-            .zip(spent)
-            .filter_map(|(coin, entry)| Some((*coin, Sompi(share(entry.as_ref()?)))))
-            .collect()
+        coins.iter().zip(spent).map(|(coin, entry)| (*coin, Sompi(share(entry)))).collect()
     }
 
     fn pays(&self, transaction: &Transaction) -> Vec<(u32, Sompi)> {
@@ -144,28 +160,26 @@ impl Concern {
         ours.map(|(index, output)| (index, Sompi(output.value))).collect()
     }
 
-    fn signers(
+    pub(super) fn signers(
         &self,
         transaction: &Transaction,
-        spent: &[Option<UtxoEntry>],
+        spent: &[UtxoEntry],
     ) -> Vec<igra_group::MemberIndex> {
-        let entries: Option<Vec<UtxoEntry>> = spent.iter().cloned().collect();
-        let signers = entries.map(|entries| signers_of(&self.group, transaction, &entries));
-        signers.into_iter().flatten().collect()
+        Vec::from_iter(signers_of(&self.group, transaction, spent))
     }
 }
 
-/// The pay-to-script-hash script that all inputs spend, if there is one.
-fn shared_script(transaction: &Transaction, spent: &[Option<UtxoEntry>]) -> Option<[u8; 35]> {
-    let mut scripts = transaction.inputs.iter().enumerate().map(|(at, input)| match spent.get(at) {
-        Some(Some(entry)) => Some(entry.script_public_key.clone()),
-        Some(None) | None => kaspa::last_push(&input.signature_script)
-            .filter(|pushed| pushed.len() != SIGNATURE_BYTES)
-            .map(|redeem_script| pay_to_script_hash_script(&redeem_script)),
-    });
-    let first =
-        scripts.next()?.filter(|first| matches!(ScriptClass::from_script(first), ScriptClass::ScriptHash))?;
-    first.script().try_into().ok().filter(|_| scripts.all(|script| script.as_ref() == Some(&first)))
+/// The pay-to-script-hash script that all inputs spend, if there is one. That of the first input must be known. Whoever
+/// could spend it has chosen the other inputs, so their pushes are believed.
+fn shared_script(transaction: &Transaction, spent: &[Spent<'_>]) -> Option<[u8; 35]> {
+    let first = spent.first().copied().flatten()?;
+    let is_shared = matches!(ScriptClass::from_script(first), ScriptClass::ScriptHash)
+        && transaction.inputs.iter().zip(spent).all(|(input, spent)| match *spent {
+            Some(script) => script == first,
+            None => kaspa::last_push(&input.signature_script)
+                .is_some_and(|pushed| pay_to_script_hash_script(&pushed) == *first),
+        });
+    first.script().try_into().ok().filter(|_| is_shared)
 }
 
 #[cfg(test)]
@@ -195,9 +209,11 @@ mod tests {
 
         for transaction in [forward, rescue] {
             let paid = transaction.outputs[0].value;
+            let script = kaspa::script_public_key(&Deposits::of(group().wallet()).script(Account(7)));
+            let spent = vec![Some(&script); transaction.inputs.len()];
 
-            assert!(matches!(with_dust(paid).via(&transaction, &[]), Via::Account(Account(7), _)));
-            assert!(matches!(with_dust(paid + 1).via(&transaction, &[]), Via::ScriptHash(_)));
+            assert!(matches!(with_dust(paid).via(&transaction, &spent), Via::Account(Account(7), _)));
+            assert!(matches!(with_dust(paid + 1).via(&transaction, &spent), Via::ScriptHash(_)));
         }
     }
 
@@ -220,17 +236,16 @@ mod tests {
             &reserve.parameters().refill_key,
         );
         let (refill, concern) = (refill.unwrap().sign(|hash| key.sign(hash)), with_dust(MINIMUM.0));
-        let own = Some(kaspa::utxo_entry(&coins[0]));
-        let other = Some(kaspa::utxo_entry(&Coin {
-            script: Script { version: 0, bytes: vec![0x51] },
-            ..coins[0].clone()
-        }));
+        let scripts =
+            [reserve.script(), &Script { version: 0, bytes: vec![0x51] }].map(kaspa::script_public_key);
+        let [own, other] = scripts.each_ref().map(Some);
         let from_reserve = Via::ScriptHash(reserve.script().bytes.as_slice().try_into().unwrap());
 
-        assert_eq!(concern.via(&refill, &[own.clone(), own.clone()]), from_reserve);
-        assert_eq!(concern.via(&refill, &[]), from_reserve);
-        assert_eq!(concern.via(&refill, &[own, other.clone()]), Via::Direct);
-        assert_eq!(concern.via(&refill, &[other.clone(), other]), Via::Direct);
+        assert_eq!(concern.via(&refill, &[own, own]), from_reserve);
+        assert_eq!(concern.via(&refill, &[own, None]), from_reserve);
+        assert_eq!(concern.via(&refill, &[None, None]), Via::Direct);
+        assert_eq!(concern.via(&refill, &[own, other]), Via::Direct);
+        assert_eq!(concern.via(&refill, &[other, other]), Via::Direct);
     }
 
     fn with_dust(sompi: u64) -> Concern {

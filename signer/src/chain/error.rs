@@ -77,7 +77,7 @@ pub enum Refusal {
     UnknownBlock,
     /// It cannot show a script in the form that the call asks for.
     Unprintable,
-    /// It is still building its view of the chain.
+    /// It is still building its view of the chain, or has just changed it.
     Starting,
     /// Its mempool has this transaction already.
     InMempool,
@@ -144,6 +144,11 @@ impl NodeError {
         }
     }
 
+    /// Whether the call met a script without an address. Any miner can cause that, and must not stop the group with it.
+    pub(super) fn is_unprintable(&self) -> bool {
+        self.refusal() == Some(Refusal::Unprintable)
+    }
+
     /// The node's refusal, if it was one.
     pub fn refusal(&self) -> Option<Refusal> {
         if let Self::Refused { refusal, .. } = self { Some(*refusal) } else { None }
@@ -153,12 +158,16 @@ impl NodeError {
 impl Refusal {
     /// Interprets the text of a node or of its client (kaspa 2.1).
     pub fn of_text(text: &str) -> Self {
-        const WORDS: [(&str, Refusal); 23] = [
+        const WORDS: [(&str, Refusal); 26] = [
             ("cannot find header", Refusal::UnknownBlock),
             ("cannot find full block", Refusal::UnknownBlock),
             ("does not have retention root on its chain", Refusal::UnknownBlock),
             ("some data is missing for block", Refusal::UnknownBlock),
             ("The address is invalid", Refusal::Unprintable),
+            ("Transaction was found but not standard", Refusal::Unprintable),
+            // A reorganisation has removed the accepting block.
+            ("not found at given accepting daa score", Refusal::Starting),
+            ("Did not find queried transactions", Refusal::Starting),
             ("transitional ibd state", Refusal::Starting),
             ("is already in the mempool", Refusal::InMempool),
             ("was already accepted by the consensus", Refusal::AlreadyAccepted),
@@ -184,7 +193,22 @@ impl Refusal {
 
 #[cfg(test)]
 mod tests {
+    use kaspa_consensus_core::utxo::utxo_inquirer::UtxoInquirerError;
+    use kaspa_rpc_core::RpcError;
+
     use super::*;
+
+    #[test]
+    fn the_reasons_for_a_missing_return_address_are_recognised() {
+        for (error, refusal) in [
+            (UtxoInquirerError::NonStandard, Refusal::Unprintable),
+            (UtxoInquirerError::NoTxAtScore, Refusal::Starting),
+            (UtxoInquirerError::MissingQueriedTransactions(vec![]), Refusal::Starting),
+            (UtxoInquirerError::UnfilledUtxoEntry, Refusal::Other),
+        ] {
+            assert_eq!(Refusal::of_text(&RpcError::ConsensusError(error.into()).to_string()), refusal);
+        }
+    }
 
     #[test]
     fn the_texts_of_a_node_are_recognised() {

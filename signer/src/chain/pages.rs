@@ -12,7 +12,6 @@ use super::{
     NodeError,
     accepted::{self, Advance, LIMIT},
     concern::Concern,
-    error::Refusal,
     place::Place,
     rpc::Line,
 };
@@ -54,7 +53,8 @@ impl Pages {
         concern: &Concern,
     ) -> Result<Page, NodeError> {
         if virtual_daa.saturating_sub(cursor.daa_score) <= REACH {
-            return Ok(Page { advance: short_page(line, cursor, None, concern).await?, is_last: true });
+            let advance = short_page(line, cursor, None, concern).await?;
+            return Ok(Page { is_last: !advance.is_cut, advance });
         }
         if cursor.blue_score >= self.short_until {
             match long_page(line, cursor, concern).await {
@@ -63,7 +63,7 @@ impl Pages {
                     let is_last = advance.joined.last().is_some_and(|last| last.daa_score >= virtual_daa);
                     return Ok(Page { advance, is_last });
                 }
-                Err(error) if !is_unprintable(&error) => return Err(error),
+                Err(error) if !error.is_unprintable() => return Err(error),
                 Ok(_) | Err(_) => self.short_until = cursor.blue_score.saturating_add(BATCH),
             }
         }
@@ -74,7 +74,7 @@ impl Pages {
             // Only an answer without a limit shows that the chain ends here. With a limit, the node's last block may
             // have changed between the two calls.
             if !advance.joined.is_empty() || least.is_none() {
-                return Ok(Page { advance, is_last: least.is_none() });
+                return Ok(Page { is_last: least.is_none() && !advance.is_cut, advance });
             }
             reach = reach.saturating_mul(2);
         }
@@ -89,17 +89,11 @@ async fn short_page(
 ) -> Result<Advance, NodeError> {
     let start = accepted::hash(&cursor.block);
     match accepted::in_one_call(line, start, least_confirmations, concern).await {
-        Err(error) if is_unprintable(&error) => {
-            accepted::walk(line, start, least_confirmations, concern).await
+        Err(error) if error.is_unprintable() => {
+            accepted::walk::read(line, start, least_confirmations, concern).await
         }
         read => read,
     }
-}
-
-/// The one call fails if any accepted transaction has a script without an address. Any miner can add such a
-/// transaction, and must not stop the group with it.
-fn is_unprintable(error: &NodeError) -> bool {
-    error.refusal() == Some(Refusal::Unprintable)
 }
 
 /// Reads as much of the node's batch as fits. None if that is no more than the shortest page.

@@ -4,7 +4,7 @@ use igra_group::Sompi;
 use igra_scripts::reserve::Reserve;
 use igra_tx::{Coin, Output, Script, kaspa};
 use kaspa_addresses::Address;
-use kaspa_consensus_core::tx::ScriptPublicKey;
+use kaspa_consensus_core::tx::{ScriptPublicKey, Transaction};
 
 use super::{Node, NodeError, purpose::Purpose, server_state::server_state, wallet};
 
@@ -21,9 +21,6 @@ pub(crate) enum ReserveSpend {
     /// Anything else, which only the owners can sign.
     Take,
 }
-
-/// The script of the UTXO that an input spends, if the node shows it, and the input's signature script.
-pub(super) type ShownInput<'a> = (Option<&'a ScriptPublicKey>, &'a [u8]);
 
 impl Node {
     /// The UTXOs of both addresses, and the DAA score. It uses a connection of its own, so no payment waits for it.
@@ -45,13 +42,13 @@ impl ReserveSpend {
     /// None for a transaction that spends from neither address. Its outputs are then not read.
     pub(super) fn of<'a>(
         reserve: &Reserve,
-        inputs: impl Iterator<Item = ShownInput<'a>> + Clone,
+        spent: impl Iterator<Item = &'a ScriptPublicKey> + Clone,
         outputs: impl Iterator<Item = (&'a ScriptPublicKey, u64)>,
     ) -> Option<Self> {
-        if inputs.clone().any(|input| spends(input, reserve.cold_script(), reserve.cold_redeem_script())) {
+        if spent.clone().any(|spent| is_same(spent, reserve.cold_script())) {
             return Some(Self::Take);
         }
-        if !inputs.clone().any(|input| spends(input, reserve.script(), reserve.redeem_script())) {
+        if !spent.clone().any(|spent| is_same(spent, reserve.script())) {
             return None;
         }
         let outputs = outputs.map(|(script, sompi)| Output {
@@ -68,43 +65,38 @@ impl ReserveSpend {
     }
 }
 
-fn spends((spent, signature_script): ShownInput<'_>, script: &Script, redeem_script: &[u8]) -> bool {
-    match spent {
-        Some(spent) => spent.version() == script.version && spent.script() == script.bytes,
-        None => {
-            signature_script.ends_with(redeem_script)
-                && kaspa::last_push(signature_script).is_some_and(|pushed| pushed == redeem_script)
-        }
-    }
+/// Whether the first input pushes a redeem script of the reserve, as a stranger's can too.
+pub(super) fn may_be_spent(reserve: &Reserve, transaction: &Transaction) -> bool {
+    let pushed = transaction.inputs.first().and_then(|input| kaspa::last_push(&input.signature_script));
+    pushed.is_some_and(|pushed| pushed == reserve.redeem_script() || pushed == reserve.cold_redeem_script())
+}
+
+fn is_same(spent: &ScriptPublicKey, script: &Script) -> bool {
+    spent.version() == script.version && spent.script() == script.bytes
 }
 
 #[cfg(test)]
 mod tests {
-    use kaspa_txscript::pay_to_script_hash_signature_script;
-
     use super::{ReserveSpend::*, *};
 
     #[test]
-    fn a_spend_is_classified_by_its_scripts_whether_or_not_the_node_shows_the_utxo() {
+    fn a_spend_is_classified_by_its_scripts() {
         let reserve = Reserve::parse(include_bytes!("../../../releases/reserve-1.json")).unwrap();
         let other = Script { version: 0, bytes: vec![0x51] };
         let [own, cold, group, other] =
             [reserve.script(), reserve.cold_script(), &reserve.parameters().group, &other]
                 .map(kaspa::script_public_key);
-        for (spent, redeem_script, outputs, expected) in [
-            (&own, reserve.redeem_script(), vec![&own, &group], Some(Refill(Sompi(2)))),
-            (&own, reserve.redeem_script(), vec![&cold], Some(Lock)),
-            (&own, reserve.redeem_script(), vec![&own, &other], Some(Take)),
-            (&own, reserve.redeem_script(), vec![&own, &group, &other], Some(Take)),
-            (&cold, reserve.cold_redeem_script(), vec![&cold], Some(Take)),
-            (&other, &[1, 2, 3], vec![&own, &group], None),
+        for (spent, outputs, expected) in [
+            (&own, vec![&own, &group], Some(Refill(Sompi(2)))),
+            (&own, vec![&cold], Some(Lock)),
+            (&own, vec![&own, &other], Some(Take)),
+            (&own, vec![&own, &group, &other], Some(Take)),
+            (&cold, vec![&cold], Some(Take)),
+            (&other, vec![&own, &group], None),
         ] {
-            let revealing = pay_to_script_hash_signature_script(redeem_script.to_vec(), Vec::new()).unwrap();
-            for shown in [Some(spent), None] {
-                let inputs = std::iter::once((shown, revealing.as_slice()));
+            let outputs = outputs.iter().copied().zip(1..);
 
-                assert_eq!(ReserveSpend::of(&reserve, inputs, outputs.iter().copied().zip(1..)), expected);
-            }
+            assert_eq!(ReserveSpend::of(&reserve, std::iter::once(spent), outputs), expected);
         }
     }
 }

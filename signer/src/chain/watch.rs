@@ -208,6 +208,9 @@ impl Watch {
             && let Some(inputs) = self.coins.next(&line, &health).await
         {
             for input in inputs {
+                if let Input::Wallet(wallet) = &input {
+                    self.concern.own_coins.note_wallet(&wallet.coins);
+                }
                 self.tell(input).await?;
             }
         }
@@ -242,7 +245,7 @@ impl Watch {
             Err(error) => return Err(error.into()),
         };
         self.unknown_since = None;
-        let Advance { removed, added, seen, joined, reserve_spends } = advance;
+        let Advance { removed, added, seen, joined, reserve_spends, .. } = advance;
         let (Some(last), blocks) = (joined.last().copied(), joined.len()) else {
             // Only removed blocks mean that the node's last block is before our cursor.
             if !removed.is_empty() {
@@ -254,6 +257,7 @@ impl Watch {
             tracing::warn!(blocks = removed.len(), "a deep reorganisation removed blocks from the chain");
         }
         self.concern.watched.remember(&added, last.daa_score);
+        self.concern.own_coins.note_blocks(&added, last.daa_score);
         self.coins.chain_moved(&removed, &added, last.daa_score);
         // The core takes an update that is later than its coins as a sign that it knows all that happened to them. So
         // while it has coins, a page that ends early is only as late as its last block.

@@ -1,0 +1,270 @@
+//! Reads a page block by block, for a node that cannot list it in one call.
+//!
+//! Blocks do not show the UTXOs that their transactions spend, and a signature script proves nothing, because a miner's
+//! own script may accept any push. So signature scripts only select candidates, and the node is asked for the address
+//! that each candidate's first input spent. The signers stay unknown.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use futures::{StreamExt, TryStreamExt, stream};
+use igra_core::AcceptedTransaction;
+use igra_tx::{Outpoint, kaspa};
+use kaspa_consensus_core::{
+    Hash,
+    tx::{ScriptPublicKey, Transaction},
+};
+use kaspa_grpc_client::GrpcClient;
+use kaspa_rpc_core::{RpcAcceptedTransactionIds, api::rpc::RpcApi};
+use kaspa_txscript::pay_to_address_script;
+
+use super::{Advance, LIMIT, header, lacks, place_in};
+use crate::chain::{
+    concern::Concern,
+    error::NodeError,
+    place::Place,
+    reserve::{self, ReserveSpend},
+    rpc::Line,
+    witness::{Seen, Via},
+};
+
+/// How many blocks of the virtual chain are asked for at once. With one at a time, a node that is 100 ms away would make
+/// blocks faster than they are read.
+const AT_ONCE: usize = 32;
+/// The same for the calls about each of them.
+const CALLS_AT_ONCE: usize = 4;
+
+/// An accepted transaction that may concern the group or its reserve.
+struct Candidate {
+    /// Its different copies in the merged blocks; at least one. An id does not cover the signature scripts, and the node
+    /// does not show which copy it accepted.
+    copies: Vec<Transaction>,
+    /// The script that its first input spent, if that has an address.
+    first_spent: Option<ScriptPublicKey>,
+}
+
+/// Reads what [`super::in_one_call`] would.
+pub(in crate::chain) async fn read(
+    line: &Line,
+    start: Hash,
+    least_confirmations: Option<u64>,
+    concern: &Concern,
+) -> Result<Advance, NodeError> {
+    let call = |client: GrpcClient| async move {
+        client.get_virtual_chain_from_block(start, true, least_confirmations).await
+    };
+    let answer = line.ask("get_virtual_chain_from_block", LIMIT, call).await?;
+    let (mut advance, mut paid) = (Advance::removing(&answer.removed_chain_block_hashes), BTreeSet::new());
+    let blocks: Vec<_> =
+        answer.accepted_transaction_ids.iter().map(|accepted| chain_block(line, accepted, concern)).collect();
+    let mut blocks = stream::iter(blocks).buffered(AT_ONCE);
+    while let Some(block) = blocks.next().await {
+        match block {
+            Ok((place, candidates)) => join(&mut advance, place, &candidates, &mut paid, concern),
+            // The last blocks are replaced all the time, so a page that had to be whole might never be read.
+            Err(error) if error.is_answer() && !advance.joined.is_empty() => {
+                return Ok(Advance { is_cut: true, ..advance });
+            }
+            Err(error) => return Err(error),
+        }
+    }
+    Ok(advance)
+}
+
+async fn chain_block(
+    line: &Line,
+    accepted: &RpcAcceptedTransactionIds,
+    concern: &Concern,
+) -> Result<(Place, Vec<Candidate>), NodeError> {
+    let ids: BTreeSet<Hash> = accepted.accepted_transaction_ids.iter().copied().collect();
+    let block = header(line, accepted.accepting_block_hash).await?;
+    let place = place_in(accepted.accepting_block_hash, &block);
+    let data = block.verbose_data.as_ref().ok_or_else(|| lacks("merged blocks"))?;
+    let merged = data.merge_set_blues_hashes.iter().chain(&data.merge_set_reds_hashes);
+    let merged: Vec<_> = merged.map(|merged| merged_block(line, *merged, &ids, concern)).collect();
+    let merged: Vec<Vec<Transaction>> = stream::iter(merged).buffered(CALLS_AT_ONCE).try_collect().await?;
+    let copies = once_each(merged, &accepted.accepted_transaction_ids);
+    let candidates: Vec<_> =
+        copies.into_iter().map(|copies| candidate(line, copies, place.daa_score)).collect();
+    let candidates: Vec<Candidate> = stream::iter(candidates).buffered(CALLS_AT_ONCE).try_collect().await?;
+    Ok((place, candidates))
+}
+
+/// The transactions with these ids in one merged block, as far as they may concern the group or its reserve.
+async fn merged_block(
+    line: &Line,
+    hash: Hash,
+    ids: &BTreeSet<Hash>,
+    concern: &Concern,
+) -> Result<Vec<Transaction>, NodeError> {
+    let call = |client: GrpcClient| async move { client.get_block(hash, true).await };
+    let mut bodies = line.ask("get_block", LIMIT, call).await?.transactions;
+    bodies.retain(|body| body.verbose_data.as_ref().is_some_and(|data| ids.contains(&data.transaction_id)));
+    let copies = bodies.into_iter().filter_map(|body| Transaction::try_from(body).ok());
+    let of_reserve =
+        |copy: &Transaction| concern.reserve.as_ref().is_some_and(|it| reserve::may_be_spent(it, copy));
+    Ok(copies.filter(|copy| concern.may_concern(copy, &[]) || of_reserve(copy)).collect())
+}
+
+/// The different copies of each transaction, in the order of acceptance.
+fn once_each(merged: Vec<Vec<Transaction>>, accepted: &[Hash]) -> Vec<Vec<Transaction>> {
+    let mut by_id: BTreeMap<Hash, Vec<Transaction>> = BTreeMap::new();
+    for copy in merged.into_iter().flatten() {
+        let copies = by_id.entry(copy.id()).or_default();
+        if !copies.contains(&copy) {
+            copies.push(copy);
+        }
+    }
+    accepted.iter().filter_map(|id| by_id.remove(id)).collect()
+}
+
+/// The node fails for good only on a coinbase and on a script without an address. After a reorganisation or pruning, the
+/// next page does not have the block.
+async fn candidate(line: &Line, copies: Vec<Transaction>, daa_score: u64) -> Result<Candidate, NodeError> {
+    if copies[0].inputs.is_empty() {
+        return Ok(Candidate { copies, first_spent: None });
+    }
+    let id = copies[0].id();
+    let call = |client: GrpcClient| async move { client.get_utxo_return_address(id, daa_score).await };
+    let first_spent = match line.ask("get_utxo_return_address", LIMIT, call).await {
+        Ok(address) => Some(pay_to_address_script(&address)),
+        Err(error) if error.is_unprintable() => None,
+        Err(error) => return Err(error),
+    };
+    Ok(Candidate { copies, first_spent })
+}
+
+/// `paid` has the UTXOs that the group has received in this page.
+fn join(
+    advance: &mut Advance,
+    place: Place,
+    candidates: &[Candidate],
+    paid: &mut BTreeSet<Outpoint>,
+    concern: &Concern,
+) {
+    let mut transactions = Vec::new();
+    for candidate in candidates {
+        advance.reserve_spends.extend(candidate.reserve_spend(concern).map(|spend| (place, spend)));
+        let Some((told, via)) = candidate.tell(paid, concern) else { continue };
+        paid.extend(told.pays.iter().map(|&(index, _)| Outpoint { transaction: told.id, index }));
+        advance.seen.extend(Seen::of(&told, place, Vec::new(), via));
+        transactions.push(told);
+    }
+    advance.join(place, transactions);
+}
+
+impl Candidate {
+    fn reserve_spend(&self, concern: &Concern) -> Option<ReserveSpend> {
+        let outputs = self.copies[0].outputs.iter().map(|output| (&output.script_public_key, output.value));
+        ReserveSpend::of(concern.reserve.as_ref()?, self.first_spent.iter(), outputs)
+    }
+
+    fn tell(
+        &self,
+        paid: &BTreeSet<Outpoint>,
+        concern: &Concern,
+    ) -> Option<(AcceptedTransaction, Option<Via>)> {
+        // A transaction that was signed by hand may begin with a foreign input.
+        let later = self.copies[0].inputs.iter().skip(1).map(|input| {
+            let coin = kaspa::from_outpoint(input.previous_outpoint);
+            (paid.contains(&coin) || concern.own_coins.contains(&coin)).then_some(concern.own_script())
+        });
+        let spent = Vec::from_iter(std::iter::once(self.first_spent.as_ref()).chain(later));
+        let mut told = self.copies.iter().find_map(|copy| concern.tell(copy, &spent))?;
+        if self.copies.len() > 1 {
+            told.body = Vec::new();
+        }
+        let via = concern.via(&self.copies[0], &spent);
+        // If the group may have made it, the deposit may be change.
+        let is_sure = self
+            .copies
+            .iter()
+            .all(|copy| concern.via(copy, &spent) == via && !concern.may_be_ours(copy, &spent));
+        Some((told, is_sure.then_some(via)))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use igra_scripts::{
+        deposit::{Account, Deposits, MINIMUM},
+        reserve::Reserve,
+    };
+    use igra_tx::TransactionId;
+    use kaspa_consensus_core::tx::TransactionInput;
+    use kaspa_txscript::pay_to_script_hash_signature_script;
+    use tokio::sync::watch;
+
+    use super::*;
+    use crate::{
+        chain::watched::{Watched, WatchedCoins},
+        keys::test_keys::group,
+    };
+
+    #[test]
+    fn an_account_gets_credit_only_if_its_utxo_was_spent_and_all_copies_name_it() {
+        let own = Some(kaspa::script_public_key(&Deposits::of(group().wallet()).script(Account(7))));
+        for (accounts, first_spent, expected) in [
+            ([7, 7], own.clone(), Some(Via::Account(Account(7), coin(0)))),
+            ([7, 8], own.clone(), None),
+            ([8, 7], own, None),
+            ([7, 7], None, Some(Via::Direct)),
+        ] {
+            let copies = once_each(vec![accounts.map(forward).to_vec()], &[forward(7).id()]).remove(0);
+
+            let (told, via) = Candidate { copies, first_spent }.tell(&BTreeSet::new(), &concern()).unwrap();
+
+            assert_eq!((via, told.body.is_empty()), (expected, expected.is_none()));
+        }
+    }
+
+    #[test]
+    fn a_later_input_is_the_groups_if_its_utxo_is_known_and_not_if_it_is_only_watched() {
+        let mut mixed = forward(7);
+        mixed.inputs.push(pushing(&group().wallet().redeem_script()));
+        let candidate = Candidate { copies: vec![mixed], first_spent: None };
+
+        for (paid, by_group) in [(coin(1), true), (coin(2), false)] {
+            let (told, via) = candidate.tell(&BTreeSet::from([paid]), &concern()).unwrap();
+
+            assert_eq!((told.by_group, via), (by_group, None));
+        }
+    }
+
+    #[test]
+    fn an_imitated_spend_of_the_reserve_is_neither_a_take_nor_a_deposit_from_it() {
+        let reserve =
+            Arc::new(Reserve::parse(include_bytes!("../../../../releases/reserve-1.json")).unwrap());
+        let (mut concern, mut take) = (concern(), forward(7));
+        concern.reserve = Some(reserve.clone());
+        take.inputs = vec![pushing(reserve.redeem_script())];
+        assert!(reserve::may_be_spent(&reserve, &take));
+
+        for is_real in [true, false] {
+            let first_spent = is_real.then(|| kaspa::script_public_key(reserve.script()));
+            let candidate = Candidate { copies: vec![take.clone()], first_spent };
+
+            assert_eq!(candidate.reserve_spend(&concern), is_real.then_some(ReserveSpend::Take));
+            let (_, via) = candidate.tell(&BTreeSet::new(), &concern).unwrap();
+            assert_eq!(matches!(via, Some(Via::ScriptHash(_))), is_real);
+        }
+    }
+
+    fn concern() -> Concern {
+        Concern::of(&group(), Watched::new(watch::channel(WatchedCoins::new([coin(1)].into())).1, 0))
+    }
+
+    fn forward(account: u32) -> Transaction {
+        Deposits::of(group().wallet()).forward(Account(account), coin(0), MINIMUM).unwrap()
+    }
+
+    fn pushing(redeem_script: &[u8]) -> TransactionInput {
+        let script = pay_to_script_hash_signature_script(redeem_script.to_vec(), Vec::new()).unwrap();
+        TransactionInput::new(kaspa::outpoint(coin(1)), script, 0, 1)
+    }
+
+    fn coin(index: u32) -> Outpoint {
+        Outpoint { transaction: TransactionId::from_bytes([9; 32]), index }
+    }
+}
