@@ -3,6 +3,8 @@
 //! Memory holds all reserved payments, and the spent ones as far back as the policy's longest window reaches. Of those
 //! that are final or unloaded, it holds only the sums. The store has each spent one, in the order of the chain, and keeps
 //! older ones for a policy with a longer window.
+//!
+//! A payment is old only if both the DAA score and the clock say so: the chain may become faster, and a clock may be wrong.
 
 use super::PolicyInForce;
 use crate::prelude::*;
@@ -13,6 +15,8 @@ pub(crate) const DAA_PER_SECOND: u64 = 10;
 const LEEWAY: u64 = 2;
 // The store keeps spent payments for at least this many seconds, so that a policy with a longer window finds them.
 const KEPT_AT_LEAST: u64 = 7 * 86_400;
+// The most rows that are read at once.
+const MOST_ROWS: usize = 1_024;
 
 impl PolicyInForce {
     /// Counts a payment from its approval on.
@@ -128,10 +132,12 @@ impl PolicyInForce {
     pub(crate) fn recall_spent(
         &mut self,
         tip: u64,
+        now: UnixSeconds,
         is_only_summed: impl Fn(&EventKey, u64) -> bool,
         archive: &Archive,
     ) {
-        let since = self.counted_since(tip);
+        let since = self.counted_since(tip, now, archive);
+        self.volumes.window_seconds = self.longest_window();
         let without =
             self.both().flat_map(|policy| &policy.volumes).all(|rule| rule.scope != VolumeScope::Destination);
         let reserves = self.reserves();
@@ -153,15 +159,24 @@ impl PolicyInForce {
 
     /// Drops the spent payments that no window counts any more from memory, and the oldest ones from the store. It
     /// deletes at most `most` rows at a time.
-    pub(crate) fn forget_spent(&mut self, most: usize, tip: u64, archive: &mut Archive, out: &mut Out) {
-        let since = self.counted_since(tip);
+    pub(crate) fn forget_spent(
+        &mut self,
+        most: usize,
+        tip: u64,
+        now: UnixSeconds,
+        archive: &mut Archive,
+        out: &mut Out,
+    ) {
+        let since = self.counted_since(tip, now, archive);
         self.volumes.forget_before(since);
         let since = since.min(daa_score_before(tip, KEPT_AT_LEAST));
         let from = paid_key(self.volumes.stored_since, &FIRST_EVENT);
         let old = |most| {
-            let keys =
-                archive.after::<VolumeEntry>(Family::Paid, Some(&from), most).into_iter().map(|row| row.0);
-            Vec::from_iter(keys.take_while(|key| paid_place(key).0 < since))
+            let rows = archive.after::<VolumeEntry>(Family::Paid, Some(&from), most).into_iter();
+            let old = rows.take_while(|(key, entry)| {
+                paid_place(key).0 < since && !is_within(entry, KEPT_AT_LEAST, now)
+            });
+            Vec::from_iter(old.map(|(key, _)| key))
         };
         // One row shows whether more are worth reading.
         for key in if old(1).is_empty() { Vec::new() } else { old(most) } {
@@ -171,10 +186,33 @@ impl PolicyInForce {
     }
 
     /// The DAA score from which on accepted payments may count for a rule of the policy.
-    fn counted_since(&self, tip: u64) -> u64 {
-        let longest = self.both().flat_map(|policy| &policy.volumes).map(|rule| rule.window.seconds()).max();
-        longest.map_or(u64::MAX, |seconds| daa_score_before(tip, seconds.saturating_mul(LEEWAY)))
+    fn counted_since(&self, tip: u64, now: UnixSeconds, archive: &Archive) -> u64 {
+        let Some(seconds) = self.longest_window() else { return u64::MAX };
+        let by_chain = daa_score_before(tip, seconds.saturating_mul(LEEWAY));
+        let has_grown = Some(seconds) > self.volumes.window_seconds;
+        let from = if has_grown { self.volumes.stored_since } else { self.volumes.since };
+        // The first row usually decides.
+        let (mut last, mut most) = (paid_key(from, &FIRST_EVENT), 1);
+        while paid_place(&last).0 < by_chain {
+            let mut rows = archive.after::<VolumeEntry>(Family::Paid, Some(&last), most);
+            if let Some((key, _)) = rows.iter().find(|(_, entry)| is_within(entry, seconds, now)) {
+                return by_chain.min(paid_place(key).0);
+            }
+            let Some((key, _)) = rows.pop() else { break };
+            (last, most) = (key, MOST_ROWS.min(2 * most));
+        }
+        by_chain
     }
+
+    fn longest_window(&self) -> Option<u64> {
+        self.both().flat_map(|policy| &policy.volumes).map(|rule| rule.window.seconds()).max()
+    }
+}
+
+/// Whether a payment was spent within so many seconds of now. A time far ahead comes from a wrong clock, and must not
+/// use up a limit until then.
+fn is_within(entry: &VolumeEntry, seconds: u64, now: UnixSeconds) -> bool {
+    matches!(entry.state, VolumeState::Spent { at } if at.0.abs_diff(now.0) < seconds)
 }
 
 fn daa_score_before(tip: u64, seconds: u64) -> u64 {

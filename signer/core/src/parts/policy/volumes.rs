@@ -32,6 +32,8 @@ pub(crate) struct Volumes {
     pub(super) reserves: BTreeSet<Script>,
     /// Payments that were accepted before this DAA score are not in memory.
     pub(super) since: u64,
+    /// The longest window for which `since` was chosen.
+    pub(super) window_seconds: Option<u64>,
     /// Up to this DAA score, spent payments were deleted from the store since the start.
     pub(super) stored_since: u64,
 }
@@ -190,8 +192,9 @@ impl Volumes {
 
     /// Begins anew with the reserved payments. The spent ones have to be read again.
     pub(crate) fn begin_again(&mut self, since: u64, without_destinations: bool, reserves: BTreeSet<Script>) {
-        let (parts, stored_since) = (std::mem::take(&mut self.parts), self.stored_since);
-        *self = Self { since, stored_since, without_destinations, reserves, ..Self::default() };
+        let Self { parts, window_seconds, stored_since, .. } = std::mem::take(self);
+        *self =
+            Self { since, window_seconds, stored_since, without_destinations, reserves, ..Self::default() };
         for (event, part) in parts.into_iter().filter(|(_, part)| part.state == VolumeState::Reserved) {
             self.insert(event, part.entry(), 0);
         }
