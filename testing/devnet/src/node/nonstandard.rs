@@ -25,6 +25,8 @@ const OPEN: [u8; 3] = [OpTrue, OpDrop, OpTrue];
 impl Node {
     /// An unsent transaction that pays 1 KAS. It pushes `redeem_script` as a spend of that script does, but spends a
     /// script without an address, which accepts any one push.
+    ///
+    /// [`Node::fund`] and [`Node::transaction`] fail afterwards, because the node cannot list such a script.
     pub async fn imitation(
         &self,
         redeem_script: &[u8],
@@ -33,8 +35,10 @@ impl Node {
     ) -> anyhow::Result<Transaction> {
         let bare = Script { version: 0, bytes: vec![OpDrop, OpTrue] };
         let open = extract_script_pub_key_address(&pay_to_script_hash_script(&OPEN), Prefix::Simnet)?;
-        let funds = TransactionOutpoint::new(self.fund(&open.to_string(), AMOUNT).await?.parse()?, 0);
-        let source = spend(funds, &OPEN, &bare, vec![])?;
+        let funds = self.unsent_payment(&open.to_string(), AMOUNT).await?;
+        self.submit(&funds).await?;
+        self.mine(2).await?;
+        let source = spend(TransactionOutpoint::new(funds.id(), 0), &OPEN, &bare, vec![])?;
         self.mine_side_by_side(&[&source]).await?;
         spend(TransactionOutpoint::new(source.id(), 0), redeem_script, to, payload)
     }
