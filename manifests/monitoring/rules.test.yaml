@@ -494,6 +494,29 @@ tests:
           and spending limits depend on this clock.
         runbook: docs/runbook.md#a-clock-is-wrong
 
+# One chain goes from 10 to 25 blocks per second. The score of another Kaspa node jumps, and a third node is syncing.
+- interval: 1m
+  input_series:
+  - {series: 'igra_node_virtual_daa_score{namespace="treasury", group="desk", member="alpha"}', values: 0+600x19 12000+1500x50}
+  - {series: 'igra_node_synced{namespace="treasury", group="desk", member="alpha"}', values: 1+0x70}
+  - {series: 'igra_node_virtual_daa_score{namespace="treasury", group="returned", member="alpha"}', values: 0+0x19 9000000+600x50}
+  - {series: 'igra_node_synced{namespace="treasury", group="returned", member="alpha"}', values: 1+0x70}
+  - {series: 'igra_node_virtual_daa_score{namespace="treasury", group="syncing", member="alpha"}', values: 0+60000x70}
+  - {series: 'igra_node_synced{namespace="treasury", group="syncing", member="alpha"}', values: 0+0x70}
+  alert_rule_test:
+  - {alertname: IgraChainTooFast, eval_time: 25m, exp_alerts: []}
+  - {alertname: IgraChainTooFast, eval_time: 50m, exp_alerts: []}
+  - alertname: IgraChainTooFast
+    eval_time: 60m
+    exp_alerts:
+    - exp_labels: {namespace: treasury, group: desk, severity: warning}
+      exp_annotations:
+        summary: The Kaspa chain of group desk is faster than Igra assumes
+        description: >-
+          The chain of treasury/desk grows by 25 blocks per second instead of ten. Confirmation depths and a reserve's
+          timelocks end sooner than intended.
+        runbook: docs/runbook.md#the-chain-is-too-fast
+
 # Strangers send dust.
 - interval: 1m
   input_series:

@@ -342,6 +342,18 @@ groups:
         the Kaspa chain's time by {{ humanizeDuration $value }}. Deadlines and spending limits depend on this clock.
       runbook: docs/runbook.md#a-clock-is-wrong
 
+  # The score jumps when a Kaspa node returns or catches up, so `for` is longer than the range.
+  - alert: IgraChainTooFast
+    expr: max by (namespace, group) (delta(igra_node_virtual_daa_score[10m]) / 600 and igra_node_synced == 1) > 15
+    for: 30m
+    labels: {severity: warning}
+    annotations:
+      summary: The Kaspa chain of group {{ $labels.group }} is faster than Igra assumes
+      description: >-
+        The chain of {{ $labels.namespace }}/{{ $labels.group }} grows by {{ humanize $value }} blocks per second instead
+        of ten. Confirmation depths and a reserve's timelocks end sooner than intended.
+      runbook: docs/runbook.md#the-chain-is-too-fast
+
   - alert: IgraFileRefused
     expr: igra_file_refused == 1
     for: 2m

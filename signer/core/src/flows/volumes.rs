@@ -61,7 +61,7 @@ impl<R: Rules> Coordinator<R> {
                     record.daa_score == accepted && unloaded.transactions.contains_key(&id)
                 })
         };
-        self.policy.recall_spent(chain.highest_daa(), is_only_summed, &self.archive);
+        self.policy.recall_spent(chain.highest_daa(), self.setup.now.utc, is_only_summed, &self.archive);
     }
 
     fn write_spent(&mut self, event: EventKey, entry: VolumeEntry, daa_score: u64) {

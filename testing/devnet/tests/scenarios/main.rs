@@ -13,6 +13,7 @@ mod fees;
 mod forgotten;
 mod forwarder;
 mod held;
+mod imitated;
 mod lists;
 mod looking;
 mod lost_log;

@@ -25,6 +25,7 @@ impl<R: Rules> Coordinator<R> {
         self.policy.forget_spent(
             2 * events.len(),
             self.chain.highest_daa(),
+            self.setup.now.utc,
             &mut self.archive,
             &mut self.out,
         );
