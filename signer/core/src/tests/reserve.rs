@@ -239,6 +239,127 @@ fn the_demand_leaves_out_a_surplus_and_held_payments() {
     assert_eq!((demand.affordable, demand.larger.len()), (Sompi::ZERO, 0));
 }
 
+#[test]
+fn a_payment_to_the_reserve_leaves_the_low_mark_whatever_its_source() {
+    let signer = Signer::with_policy(1, Q2, keeping(OLD, &[]));
+    for source in [ReserveRule::SOURCE, "test"] {
+        let of = |sompi| objection(&signer, &request(source, script(OLD), sompi));
+        assert_eq!([of(59 * KAS), of(59 * KAS + 1)], [None, Some(DenialCode::VolumeExceeded)]);
+    }
+}
+
+#[test]
+fn a_surplus_waits_for_an_allowed_held_or_unaffordable_request_until_that_is_cancelled() {
+    for (policy, kas) in [(policy(), 52), (guarded(), 52), (policy(), 2_000)] {
+        let (payment, surplus) = (event_of(1, kas * KAS), surplus(OLD, 8 * KAS));
+        let mut signer = knowing(with_reserve(policy, OLD, &[]), &[&surplus, &payment]);
+        assert!(!approves(&mut signer, &surplus));
+        assert_eq!(state(&signer, &surplus), SessionState::Held);
+        assert_eq!(signer.coordinator.facts().void_reason(&key(&surplus)), None);
+
+        signer.take(Input::Cancel { event: key(&payment), by: "anna".to_owned() });
+
+        assert_eq!(hold(&signer, &surplus), None);
+    }
+}
+
+#[test]
+fn requests_from_before_the_reserve_or_a_restart_keep_their_funds() {
+    let (mut signer, surplus) = (knowing(policy(), &[&event_of(1, 52 * KAS)]), surplus(OLD, 8 * KAS));
+    signer.take_and_sign(Input::Policy(with_low(1)));
+    signer.take_and_sign(Input::Event(surplus.clone()));
+    assert_eq!(hold(&signer, &surplus).as_deref(), Some("7 KAS"));
+
+    signer.restart_under(with_low(1), StoreWarnings::default());
+    signer.wallet(vec![coin(&signer.group, 1, 59)]);
+
+    assert_eq!(hold(&signer, &surplus).as_deref(), Some("6 KAS"));
+}
+
+#[test]
+fn another_surplus_counts_once_when_it_shares_the_batch_or_is_approved() {
+    let (first, second) = (surplus(OLD, 8 * KAS), surplus(OLD, 7 * KAS));
+    let mut signer = knowing(with_low(50), &[&first, &second]);
+    let batch = [(key(&first), crate::VolumeEntry::of(&first, crate::VolumeState::Reserved))];
+    assert_eq!([hold(&signer, &first), hold(&signer, &second)], [None, None]);
+    assert_eq!(hold_beside(&signer, &second, &batch).as_deref(), Some("2 KAS"));
+
+    assert!(approves(&mut signer, &first));
+
+    assert_eq!(hold(&signer, &second).as_deref(), Some("2 KAS"));
+    assert_eq!(hold_beside(&signer, &second, &batch).as_deref(), Some("2 KAS"));
+}
+
+#[test]
+fn a_later_request_does_not_hold_an_approved_surplus() {
+    let surplus = surplus(OLD, 8 * KAS);
+    let mut signer = knowing(with_low(1), &[&surplus]);
+    assert!(approves(&mut signer, &surplus));
+
+    signer.take(Input::Event(event_of(1, 2_000 * KAS)));
+
+    assert_eq!(hold(&signer, &surplus), None);
+}
+
+#[test]
+fn a_payment_is_not_spare_while_the_wallet_lags_or_after_a_reorganisation() {
+    let surplus = surplus(OLD, 58 * KAS);
+    let mut signer = knowing(with_low(1), &[&surplus]);
+
+    pay(&mut signer, &event(1), 101);
+    assert_eq!(hold(&signer, &surplus).as_deref(), Some("49 KAS"));
+
+    signer.reorganise(1, 101);
+    assert_eq!(hold(&signer, &surplus).as_deref(), Some("54 KAS"));
+}
+
+#[test]
+fn the_higher_low_mark_holds_during_a_timelock() {
+    let held = Some(DenialCode::VolumeExceeded);
+    for (old, new, afterwards) in [(55, 1, None), (1, 55, held)] {
+        let mut signer = with_baseline(&with_low(old));
+        deliver(&mut signer, 2, &with_low(new));
+        assert_eq!(objection(&signer, &surplus(OLD, 8 * KAS)), held);
+
+        pass(&mut signer, DELAY);
+
+        assert_eq!(objection(&signer, &surplus(OLD, 8 * KAS)), afterwards);
+    }
+}
+
+/// A signer with 60 KAS and these requests.
+fn knowing(policy: Policy, events: &[&VerifiedEvent]) -> Signer {
+    let mut signer = Signer::with_policy(1, Q2, policy);
+    for event in events {
+        signer.take_and_sign(Input::Event((*event).clone()));
+    }
+    signer
+}
+
+fn with_low(kas: u64) -> Policy {
+    let mut policy = with_reserve(policy(), OLD, &[]);
+    let rule = policy.restrictions.reserve.as_mut().unwrap();
+    [rule.low, rule.target, rule.high] = [kas, kas + 1, kas + 4].map(|kas| Kas(Sompi(kas * KAS)));
+    policy
+}
+
+/// The amount that the signer would allow instead, if it holds the payment.
+fn hold(signer: &Signer, event: &VerifiedEvent) -> Option<String> {
+    hold_beside(signer, event, &[])
+}
+
+fn hold_beside(
+    signer: &Signer,
+    event: &VerifiedEvent,
+    batch: &[(EventKey, crate::VolumeEntry)],
+) -> Option<String> {
+    match signer.coordinator.facts().verdict_beside(&key(event), batch).unwrap() {
+        crate::Verdict::Allow => None,
+        crate::Verdict::Hold { denial, .. } => Some(denial.allowed),
+        crate::Verdict::Deny { denial } => panic!("{denial:?}"),
+    }
+}
+
 fn keeping(reserve: u8, former: &[u8]) -> Policy {
     with_reserve(limited(), reserve, former)
 }

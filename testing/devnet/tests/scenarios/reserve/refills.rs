@@ -77,7 +77,7 @@ async fn no_surplus_goes_to_a_reserve_that_is_empty_or_locked_or_holds_less() {
     }
     world.eventually(async || says("not refilled: the reserve is locked").await).await;
 
-    node.fund_many(&reserve.address(), kas(1_599), 1).await.unwrap();
+    node.fund_many(&reserve.address(), kas(2_099), 1).await.unwrap();
     world.eventually(async || says("larger than the reserve's balance").await).await;
 
     node.fund_many(&reserve.address(), kas(1), 1).await.unwrap();
@@ -114,8 +114,6 @@ async fn a_surplus_above_the_reserves_balance_leaves_only_by_hand_even_after_a_r
             + " --policy alpha/policy.yaml --timeout 0s";
         let pay = pay.replace("$RESERVE", &site.reserve.address()).replace(" 500000", " 3000");
         for (right, wrong, refusal) in [
-            (" 3000", " 50000", "at most 4900 KAS"),
-            (" 3000", " 4901", "at most 4900 KAS"),
             (REFILL_KEY, OWNER_KEYS[0], "only the reserve's refill key"),
             (&site.reserve.address(), &site.recipient, "pays only reserve.address"),
             ("surplus-first", "first", "an --id that starts with surplus-"),
@@ -134,8 +132,9 @@ async fn a_surplus_above_the_reserves_balance_leaves_only_by_hand_even_after_a_r
         site.node.leave_transactions_out(true);
         site.igra(&pay).await;
         site.until(ReserveRule::SOURCE, "surplus-first", |it| it["state"] == "submitted").await;
-        let second = site.try_igra(&pay.replace("surplus-first", "surplus-second")).await.unwrap_err();
-        assert!(second.contains("is waiting, surplus-first"), "{second}");
+        site.igra(&pay.replace("surplus-first", "surplus-second")).await;
+        let second = site.until(ReserveRule::SOURCE, "surplus-second", |it| it["state"] == "held").await;
+        assert!(second["explanation"]["text"].as_str().unwrap().contains("can spare 1900 KAS"), "{second}");
         site.node.leave_transactions_out(false);
         site.until(ReserveRule::SOURCE, "surplus-first", is_accepted).await;
         site.igra(&pay).await;
@@ -241,6 +240,37 @@ async fn the_funds_of_a_held_payment_are_no_surplus() {
 
         let surplus = site.until(ReserveRule::SOURCE, &site.surplus_id(1), is_accepted).await;
         assert_eq!(surplus["amountSompi"], kas(1_700).0.to_string());
+
+        site.until_balance(kas(3_300)).await;
+        site.bury().await;
+        let held = site.until(Fleet::SOURCE, "above-the-tier", |it| it["state"] == "held").await;
+        site.eventually(
+            async || site.igra("status").await,
+            |it| it.contains(&format!("igra why --event {}", held["event"].as_str().unwrap())),
+        )
+        .await;
+    })
+    .await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes minutes; cargo xtask test --only companions"]
+async fn the_deposits_for_a_payment_that_refills_cannot_cover_stay_in_the_group() {
+    let mut options = options(kas(150));
+    let reserve = &mut options.reserve;
+    (reserve.funds, reserve.high) = (kas(250), kas(400));
+    run(options, async |site| {
+        site.request("large", kas(950)).await;
+        site.until(Fleet::SOURCE, "large", |it| it["refill"]["state"] == "never").await;
+        site.deposit(kas(350)).await;
+
+        site.start_job();
+
+        site.assert_nothing_moves().await;
+        assert_eq!(site.balances().await, (kas(500), kas(250)));
+        site.deposit(kas(600)).await;
+        site.until(Fleet::SOURCE, "large", is_accepted).await;
+        assert!(!site.logs().contains("requested the return"), "{}", site.logs());
     })
     .await;
 }
