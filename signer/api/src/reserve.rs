@@ -3,6 +3,7 @@
 use derive_new::new;
 use igra_core::UnixSeconds;
 use igra_scripts::reserve::Reserve;
+use igra_tx::EventKey;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -31,6 +32,11 @@ pub struct ReserveStatus {
     pub waiting_sompi: Amount,
     /// How much the group lacks to make all of those payments.
     pub shortfall_sompi: Amount,
+    /// The most that this member would allow a new payment to the reserve to take: the spendable balance, less `low`,
+    /// all allowed and held requests, and the payments to the reserve that it has approved. Older members omit it.
+    pub spare_sompi: Option<Amount>,
+    /// The key of the largest allowed or held request for which the group keeps funds.
+    pub largest_open_event: Option<EventKey>,
     /// The result of the last successful read of both addresses. Null before the first one.
     pub funds: Option<ReserveFunds>,
     /// Why `funds` is out of date or null. Null while it is current.
@@ -98,6 +104,8 @@ impl ReserveStatus {
             least_surplus_sompi: high_sompi.0.checked_sub(target_sompi.0).map(Amount),
             waiting_sompi: Amount::default(),
             shortfall_sompi: Amount::default(),
+            spare_sompi: None,
+            largest_open_event: None,
             funds: None,
             stale: None,
         }

@@ -68,6 +68,8 @@ impl View {
         status.least_surplus_sompi = least_surplus.map(Amount);
         status.waiting_sompi = Amount(waiting);
         status.shortfall_sompi = Amount(waiting.checked_sub(demand.payable).unwrap_or_default());
+        status.spare_sompi = Some(Amount(demand.spare));
+        status.largest_open_event = demand.largest_open;
         status.funds = self.reading.as_ref().map(|reading| reading.funds);
         status.stale = self.current(now).err().map(str::to_owned);
         status

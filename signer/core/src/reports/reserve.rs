@@ -27,6 +27,10 @@ pub struct Demand {
     pub affordable: Sompi,
     /// The amount and the deadline of each other request.
     pub larger: Vec<(Sompi, Option<UnixSeconds>)>,
+    /// The most that a new payment to the reserve may take. Held requests reduce it too.
+    pub spare: Sompi,
+    /// The largest of the allowed and held requests.
+    pub largest_open: Option<EventKey>,
 }
 
 impl<R: Rules> Coordinator<R> {
@@ -47,7 +51,9 @@ impl<R: Rules> Coordinator<R> {
     /// See [`Demand`]. Each request counts with the verdict of its last check.
     pub fn demand(&self, reserve: &Script) -> Demand {
         let payable = self.chain.funds_now(&self.setup.group).everything;
-        let mut demand = Demand { payable, ..Demand::default() };
+        let spare = self.facts().spare_for(reserve, None, &[]).unwrap_or_default();
+        let mut demand =
+            Demand { payable, spare, largest_open: self.events.owed.largest(), ..Demand::default() };
         for session in self.events.waiting.iter().filter_map(|event| self.events.sessions.get(event)) {
             let Payment { recipient, amount, .. } = &session.event.payment;
             if session.verdict != Some(Verdict::Allow) || recipient == reserve {

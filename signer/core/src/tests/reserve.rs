@@ -327,6 +327,30 @@ fn the_higher_low_mark_holds_during_a_timelock() {
     }
 }
 
+#[test]
+fn a_member_reports_what_it_can_spare_and_the_largest_request_until_they_expire() {
+    let large = event_of(2, 20 * KAS);
+    let mut signer = knowing(with_low(1), &[&event(1), &large, &surplus(OLD, 30 * KAS)]);
+    let demand = signer.coordinator.demand(&script(OLD));
+    assert_eq!((demand.spare, demand.largest_open), (Sompi(34 * KAS), Some(key(&large))));
+
+    signer.now.utc.0 += 1_001;
+    signer.take(Input::Chain(tip_at(100)));
+
+    let demand = signer.coordinator.demand(&script(OLD));
+    assert_eq!((demand.spare, demand.largest_open), (Sompi(59 * KAS), None));
+}
+
+#[test]
+fn a_group_without_a_reserve_keeps_no_sum_of_its_requests() {
+    let mut signer = knowing(with_low(1), &[&event(1)]);
+
+    signer.take_and_sign(Input::Policy(policy()));
+    signer.take_and_sign(Input::Event(event(2)));
+
+    assert_eq!(signer.coordinator.events.owed.largest(), None);
+}
+
 /// A signer with 60 KAS and these requests.
 fn knowing(policy: Policy, events: &[&VerifiedEvent]) -> Signer {
     let mut signer = Signer::with_policy(1, Q2, policy);

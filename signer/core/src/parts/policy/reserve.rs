@@ -16,6 +16,10 @@ impl Policy {
         self.restrictions.reserve.as_ref().is_some_and(|reserve| has_address(recipient, &reserve.address))
     }
 
+    pub(super) fn reserve_script(&self) -> Option<Script> {
+        script_of(&self.restrictions.reserve.as_ref()?.address)
+    }
+
     /// Without a reserve, a source of that name is like any other.
     pub(super) fn is_surplus(&self, event: &VerifiedEvent) -> bool {
         self.restrictions.reserve.is_some() && event.source.0 == ReserveRule::SOURCE

@@ -30,6 +30,15 @@ impl Case<'_> {
         Explanation::new(Reason::Held, text)
     }
 
+    pub(super) fn exceeds_spare(&self, Denial { rule, actual, allowed, .. }: &Denial) -> Explanation {
+        let text = format!(
+            "The payment would send {actual} to the reserve, but the group can spare {allowed}, because it \
+             keeps `{rule}` and the funds for its open requests: the payment continues automatically when \
+             enough is spendable, unless it is cancelled or its deadline passes first."
+        );
+        Explanation::new(Reason::Held, text)
+    }
+
     pub(super) fn stopped(&self, Denial { code, actual, allowed, .. }: &Denial) -> Explanation {
         let what = if *code == DenialCode::Frozen { "frozen the group" } else { "vetoed the payment" };
         let text = format!(
