@@ -83,6 +83,10 @@ impl Refill {
             refill.remainder,
             describe::span(reserve.parameters().window_daa)
         );
+        eprintln!(
+            "If the funds are for a payment, request it first: above reserve.high, the refill job returns funds \
+             that no request needs."
+        );
         confirm::ask("Send this refill?", self.yes)?;
         // A refill never replaces a transaction in the mempool, which may be an owner's lock.
         if let Some(reason) = node.submit(&refill.sign(|hash| key.sign(hash))).await?.rejection() {

@@ -85,7 +85,7 @@ impl Trust {
             marks,
             read_through: reached_by(quorum, agreeing.values().map(|it| it.daa_score)),
             needed: reached_by(self.witnesses, agreeing.values().map(|it| it.needed)),
-            spare: reached_by(self.witnesses, agreeing.values().map(|it| it.spare)),
+            spare: reached_by(quorum, agreeing.values().map(|it| it.spare)),
         })
     }
 }
@@ -180,11 +180,11 @@ mod tests {
     }
 
     #[test]
-    fn wrong_amounts_are_outvoted_while_another_member_is_down() {
-        for lie in [MORE, LESS] {
+    fn while_a_member_is_down_a_wrong_amount_can_only_withhold_the_surplus() {
+        for (lie, spare) in [(MORE, 200), (LESS, 0)] {
             let agreed = agree(&[HONEST, HONEST, lie]).unwrap();
 
-            assert_eq!((agreed.needed, agreed.spare), (Sompi(50), Sompi(200)));
+            assert_eq!((agreed.needed, agreed.spare), (Sompi(50), Sompi(spare)));
         }
     }
 

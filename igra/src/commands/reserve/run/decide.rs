@@ -20,7 +20,7 @@ pub struct Facts {
     pub balance: Sompi,
     /// The part of the balance that waiting payments need.
     pub needed: Sompi,
-    /// What the members could spend now besides those payments and the held ones.
+    /// The most that a quorum of members would allow a payment to the reserve to take.
     pub spare: Sompi,
     /// Whether the mempool has a transaction from the reserve: a refill, or the owners' lock or take.
     pub is_reserve_busy: bool,
@@ -30,9 +30,7 @@ pub struct Facts {
 /// How far the last surplus request is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Stage {
-    /// It has no transaction, so it would take the funds of a refill. Its deadline ends this stage.
-    Waiting,
-    /// It is being paid or voided.
+    /// It waits, or is being paid or voided.
     Unsettled,
     /// The balance reflects its outcome, or there was no request yet.
     Ended,
@@ -48,30 +46,34 @@ pub enum Decision {
 /// Transfers only if two consecutive rounds agree, because even a needless refill uses up a window.
 ///
 /// A lagging member may report a paid request as waiting, which counts it twice. So the current reports must also justify
-/// the transfer against the previous balance, which the members have caught up with. Such a member also counts
-/// funds as spare that have left since then, and returning them would take those of the held payments.
+/// the transfer against the previous balance, which the members have caught up with.
 pub fn decide(before: &Facts, now: &Facts) -> Decision {
-    let spare = less(now.spare, less(before.balance, now.balance));
-    wanted(before)
-        .and(wanted(&Facts { spare, ..*now }))
-        .and(wanted(&Facts { balance: before.balance, ..*now }))
+    wanted(before).and(wanted(now)).and(wanted(&Facts { balance: before.balance, ..*now }))
 }
 
 fn wanted(facts: &Facts) -> Decision {
     let Facts { marks, balance, needed, spare, is_reserve_busy, last_surplus } = *facts;
-    if is_reserve_busy || last_surplus == Stage::Waiting {
+    if is_reserve_busy {
         return Decision::Rest;
     }
     if let Some(shortfall) = facts.shortfall() {
         return Decision::Refill(shortfall);
     }
-    let spare = spare.min(less(balance, needed));
-    let surplus = less(spare, marks.target);
+    let free = spare.saturating_add(marks.low).min(less(balance, needed));
+    let surplus = less(free, marks.after_surplus());
     let is_allowed = marks.least_surplus.is_some_and(|least| surplus >= least);
-    if spare > marks.high && is_allowed && last_surplus == Stage::Ended {
+    if free > marks.high && is_allowed && last_surplus == Stage::Ended {
         return Decision::Return(surplus);
     }
     Decision::Rest
+}
+
+impl Marks {
+    /// The balance that a surplus leaves. At `low`, any new request would hold the surplus, and its fee would cause a refill.
+    fn after_surplus(self) -> Sompi {
+        let margin = if self.target == self.low { less(self.high, self.target).0 / 10 } else { 0 };
+        self.target.saturating_add(Sompi(margin))
+    }
 }
 
 impl Facts {
@@ -154,10 +156,9 @@ pub mod tests {
     }
 
     #[test]
-    fn an_open_surplus_prevents_another_and_delays_a_refill_only_while_it_could_take_it() {
+    fn an_open_surplus_prevents_another_but_no_refill() {
         let during = |last_surplus| [0, 5_000].map(|it| wanted(&Facts { last_surplus, ..facts(it, 0) }));
 
-        assert_eq!(during(Stage::Waiting), [Rest, Rest]);
         assert_eq!(during(Stage::Unsettled), [Refill(Sompi(300)), Rest]);
     }
 
@@ -180,21 +181,17 @@ pub mod tests {
     }
 
     #[test]
-    fn a_payment_that_the_members_have_not_seen_does_not_make_held_funds_a_surplus() {
-        let with_5_000_held = |balance| Facts { spare: Sompi(15_000), ..facts(balance, 0) };
+    fn a_surplus_leaves_a_margin_to_what_the_members_allow() {
+        let facts = Facts { spare: Sompi(900), ..facts(5_000, 0) };
+        let marks = Marks { target: MARKS.low, ..MARKS };
 
-        let decisions = [21_000, 20_000, 8_000, 5_600, 2_000]
-            .map(|now| decide(&with_5_000_held(20_000), &with_5_000_held(now)));
-
-        assert_eq!(
-            decisions,
-            [Return(Sompi(14_700)), Return(Sompi(14_700)), Return(Sompi(2_700)), Rest, Rest]
-        );
+        assert_eq!(wanted(&facts), Return(Sompi(700)));
+        assert_eq!(wanted(&Facts { marks, ..facts }), Return(Sompi(850)));
     }
 
     fn facts(balance: u64, needed: u64) -> Facts {
         let (balance, needed) = (Sompi(balance), Sompi(needed));
-        let spare = less(balance, needed);
+        let spare = less(less(balance, needed), MARKS.low);
         Facts { marks: MARKS, balance, needed, spare, is_reserve_busy: false, last_surplus: Stage::Ended }
     }
 }

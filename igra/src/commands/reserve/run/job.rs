@@ -133,11 +133,11 @@ impl Job {
             Decision::Refill(wanted) => {
                 refill = self.refill(node, &reserve, &balances.utxos, daa_score, wanted).await?
             }
-            Decision::Return(_) if unused.is_some() => surplus.clone_from(&unused),
             Decision::Return(amount) => {
-                surplus = match surplus::check_amount(facts.excess(), &balances) {
+                let next_id = surplus::id(&reserve.address(), last.number + 1);
+                surplus = match surplus::check_amount(facts.excess(), &balances, &next_id) {
                     Ok(()) => self.send_back(&mut signers, &reserve, amount).await,
-                    Err(cause) => Some(cause),
+                    Err(cause) => Some(unused.clone().unwrap_or(cause)),
                 }
             }
         }

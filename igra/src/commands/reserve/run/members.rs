@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
 use futures::future::join_all;
-use igra_api::{EventAnswer, EventQuery, GroupAnswer, RequestQuery, ReserveStatus, routes};
+use igra_api::{EventAnswer, GroupAnswer, RequestQuery, ReserveStatus, routes};
 use igra_group::{GroupId, ReserveRule, Sompi};
 use igra_scripts::reserve::Reserve;
 use tokio::time::timeout;
@@ -46,11 +46,9 @@ async fn report(signer: &mut Signer, group: GroupId) -> Result<Report> {
     ensure!(view.node_synced || stop.is_some(), "its Kaspa node is down or not synced");
     let reserve = view.reserve.as_deref();
     let needed = reserve.map_or(Sompi::ZERO, |reserve| needed(reserve, view.balance_sompi.0));
-    let mut spare =
-        view.spendable_sompi.0.checked_sub(needed).filter(|_| !view.is_troubled()).unwrap_or_default();
-    if reserve.is_some_and(|reserve| spare > reserve.high_sompi.0) {
-        spare = held(signer).await?.and_then(|held| spare.checked_sub(held)).unwrap_or_default();
-    }
+    // A member that reports no amount does not enforce it either.
+    let spare =
+        reserve.and_then(|reserve| reserve.spare_sompi).filter(|_| !view.is_troubled()).unwrap_or_default().0;
     let terms = reserve.map(terms).transpose()?;
     Ok(Report { name: view.member.clone(), daa_score: view.virtual_daa, stop, terms, needed, spare })
 }
@@ -75,14 +73,6 @@ fn needed(reserve: &ReserveStatus, balance: Sompi) -> Sompi {
         Sompi::ZERO => reserve.waiting_sompi.0,
         shortfall => reserve.waiting_sompi.0.max(balance.saturating_add(shortfall)),
     }
-}
-
-/// The sum of the held payments, or `None` if they fill more than a page. They get no refill, but their funds are no
-/// surplus: refills might not bring them back before the deadline.
-async fn held(signer: &mut Signer) -> Result<Option<Sompi>> {
-    let page = signer.call(routes::EVENTS, &EventQuery::held(None)).await?;
-    let amounts = page.events.iter().filter_map(|payment| Some(payment.amount_sompi?.0));
-    Ok(Sompi::checked_sum(amounts).filter(|_| page.next.is_none()))
 }
 
 fn terms(status: &ReserveStatus) -> Result<(Reserve, Marks)> {

@@ -6,7 +6,7 @@
 
 use igra_api::EventAnswer;
 use igra_config::{BatchRule, text::visible};
-use igra_core::SessionState::{Denied, Expired, Held, Verified};
+use igra_core::SessionState::{Denied, Expired, Held};
 use igra_events::{Approval, Request, RequestJson, SignedRequest, Submission};
 use igra_group::{Group, ReserveRule, Sompi};
 use igra_keys::ApproverKey;
@@ -30,8 +30,7 @@ pub struct Last {
     witnesses: usize,
 }
 
-/// Owners lock and empty a reserve when its keys are lost or stolen, and changing the policy takes them longer. A surplus
-/// must not go there meanwhile.
+/// Fails if the reserve is locked or empty, so that it cannot refill the group.
 pub fn check_is_in_use(reserve: &Reserve, balances: &Balances) -> Result<(), String> {
     if balances.reserve < balances.cold {
         return Err("the reserve is locked: to keep using it, take its funds back to its address".to_owned());
@@ -45,13 +44,17 @@ pub fn check_is_in_use(reserve: &Reserve, balances: &Balances) -> Result<(), Str
 
 /// The owners may have taken the funds to the group. A thief's small deposit to the reserve must not bring them back.
 /// The job sends no part of such a surplus, because each part would make room for a larger one.
-pub fn check_amount(excess: Sompi, balances: &Balances) -> Result<(), String> {
-    if excess <= balances.reserve {
+///
+/// The advice names the next id, so that two people who follow it pay once.
+pub fn check_amount(excess: Sompi, balances: &Balances, next_id: &str) -> Result<(), String> {
+    if excess.saturating_add(balances.cold) <= balances.reserve {
         return Ok(());
     }
-    Err("the surplus is larger than the reserve's balance. If the owners have abandoned the reserve, remove it from the policy. \
-         Otherwise run `igra pay RESERVE_ADDRESS KAS --source reserve --id surplus-NAME --key refill.key`, and leave `target` \
-         and the waiting and held payments in the group".to_owned())
+    Err(format!(
+        "the surplus, plus any locked funds, is larger than the reserve's balance. If the owners have abandoned the \
+         reserve, remove it from the policy. Otherwise run \
+         `igra pay RESERVE_ADDRESS KAS --source reserve --id {next_id} --key refill.key`"
+    ))
 }
 
 /// The id names the reserve, because a successor group inherits the used ids.
@@ -104,8 +107,6 @@ impl Last {
         if self.number == 0 || self.witnessed(|it| it.accepted_daa.is_some_and(|at| at <= settled)).is_some()
         {
             Stage::Ended
-        } else if self.witnessed(|it| it.state == Verified).is_some() {
-            Stage::Waiting
         } else {
             Stage::Unsettled
         }
@@ -156,10 +157,10 @@ mod tests {
 
     #[test]
     fn one_member_cannot_end_a_request_that_waits_or_was_undone() {
-        for (state, stage) in [("verified", Stage::Waiting), ("submitted", Stage::Unsettled)] {
+        for state in ["verified", "submitted"] {
             let last = last([view("paid", Some(1)), view(state, None), view(state, None)]);
 
-            assert_eq!((last.stage(500), last.obstacle()), (stage, None));
+            assert_eq!((last.stage(500), last.obstacle()), (Stage::Unsettled, None));
         }
     }
 
