@@ -13,6 +13,9 @@ use igra_tx::{
 
 const MAX_AMOUNT: Sompi = Sompi(2_000_000_000);
 
+/// The recipient that is the group's reserve.
+pub const RESERVE: u8 = 8;
+
 /// The form of exits.
 pub const PREFIX: IdPrefix = IdPrefix([0x97, 0xb1]);
 pub const LANE: Lane = Lane([0x97, 0xb1, 0, 0]);
@@ -99,7 +102,7 @@ impl Origin {
 impl Fact {
     /// Whether the policy of every signer denies it.
     pub fn is_forbidden(&self) -> bool {
-        self.amount > MAX_AMOUNT.0 || self.recipient >= 4
+        self.recipient != RESERVE && (self.amount > MAX_AMOUNT.0 || self.recipient >= 4)
     }
 
     pub fn origin(&self) -> Origin {
@@ -143,8 +146,11 @@ pub fn stranger() -> Script {
     recipient(99)
 }
 
-/// A pay-to-public-key script; nobody in a simulation spends from it.
-fn recipient(index: u8) -> Script {
+/// A pay-to-public-key script, or the reserve's script hash; nobody in a simulation spends from it.
+pub fn recipient(index: u8) -> Script {
+    if index == RESERVE {
+        return Script { version: 0, bytes: [vec![0xaa, 0x20], vec![index; 32], vec![0x87]].concat() };
+    }
     let mut bytes = vec![0x20];
     bytes.extend([index.wrapping_add(1); 32]);
     bytes.push(0xac);

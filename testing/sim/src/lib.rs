@@ -35,6 +35,7 @@ mod phases;
 mod previous;
 mod promised;
 mod recorder;
+mod reserve;
 mod rulings;
 mod scenario;
 mod second_copy;

@@ -62,6 +62,8 @@ pub enum OmittedRule {
     AboveOff,
     /// A guardian's stop holds nothing.
     StopsOff,
+    /// A payment to the reserve may take any funds.
+    SurplusOff,
 }
 
 impl OmittedRule {
@@ -90,6 +92,7 @@ impl OmittedRule {
             OmittedRule::BaselineOff => Some(Rule::Baseline),
             OmittedRule::AboveOff => Some(Rule::Above),
             OmittedRule::StopsOff => Some(Rule::Stops),
+            OmittedRule::SurplusOff => Some(Rule::Surplus),
         }
     }
 }

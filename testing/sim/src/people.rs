@@ -22,7 +22,7 @@ impl<R: Rules> World<R> {
     pub(crate) fn usual_policy(&self) -> Policy {
         let mut policy = policy_of(&self.scenario);
         policy.internal.successor = self.successor();
-        self.with_people(policy)
+        self.with_reserve(self.with_people(policy))
     }
 
     /// Sometimes somebody changes something at this member.

@@ -172,6 +172,7 @@ impl<R: Rules> World<R> {
                     self.checks.approves_in_time(member, event, deadline, now, &approvals);
                     self.check_people_allow(member, *event);
                 }
+                self.check_surplus(member, events, &approvals);
                 approvals.insert(*proposal, events.clone());
                 if self.scenario.volume > 0 {
                     let limit = Sompi(self.scenario.volume);

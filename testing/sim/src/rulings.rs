@@ -156,7 +156,10 @@ impl<R: Rules> World<R> {
 
     fn line_against(&self, member: MemberIndex, event: EventKey) -> Option<&'static str> {
         let oversight = self.scenario.oversight;
-        let coordinator = self.signers[&member].coordinator.as_ref().filter(|_| oversight.above)?;
+        let coordinator = self.signers[&member]
+            .coordinator
+            .as_ref()
+            .filter(|_| oversight.above && !self.pays_reserve(&event))?;
         let amount = coordinator.session(&event)?.amount.filter(|amount| *amount > LARGE)?;
         if self.rulings.yeses.get(&(event, amount)).map_or(0, BTreeSet::len) < usize::from(APPROVALS) {
             return Some("without the people that it needs");

@@ -68,16 +68,18 @@ pub struct Scenario {
     pub oversight: Oversight,
     /// Some events are the messages of bridges, and some of those are exits.
     pub has_bridges: bool,
+    /// The policy has a reserve, and two more events pay it.
+    pub has_reserve: bool,
 }
 
 impl Scenario {
     /// The scenario of a seed.
     pub fn of(seed: u64) -> Self {
-        Self::draw(&mut StdRng::seed_from_u64(seed))
+        Self::draw(seed, &mut StdRng::seed_from_u64(seed))
     }
 
     /// Draws a scenario. The run then goes on with the same random numbers.
-    pub(crate) fn draw(rng: &mut StdRng) -> Self {
+    pub(crate) fn draw(seed: u64, rng: &mut StdRng) -> Self {
         let shape = SHAPES[rng.gen_range(0..SHAPES.len())];
         let chances = draw_chances(rng);
         let faulty = draw_faulty(rng, shape);
@@ -113,11 +115,16 @@ impl Scenario {
             total_loss: false,
             oversight: Oversight::default(),
             has_bridges: false,
+            has_reserve: false,
         };
         scenario.draw_ways_of_life(rng);
         // It takes no number from the run, so a seed without oversight runs as if there were no such thing.
         scenario.oversight = Oversight::draw(rng.clone(), &scenario);
         scenario.has_bridges = scenario.previous.is_empty() && rng.clone().gen_range(0..61) % 6 == 5;
+        scenario.has_reserve = seed % 100 >= 90
+            && scenario.previous.is_empty()
+            && scenario.moves_ms == 0
+            && scenario.volume == 0;
         scenario
     }
 
@@ -150,6 +157,7 @@ impl Scenario {
             total_loss: false,
             oversight: Oversight::default(),
             has_bridges: false,
+            has_reserve: false,
         }
     }
 
@@ -203,6 +211,9 @@ impl fmt::Display for Scenario {
         }
         if self.has_bridges {
             write!(f, ", with bridges")?;
+        }
+        if self.has_reserve {
+            write!(f, ", with a reserve")?;
         }
         if self.consolidates {
             write!(f, ", coins are made one")?;

@@ -158,7 +158,7 @@ pub struct Report {
 /// Runs one seed under a set of rules, in its own scenario or in another one.
 pub fn run<R: Rules>(seed: u64, scenario: Option<Scenario>, order: Order, trace: bool) -> Report {
     let mut rng = StdRng::seed_from_u64(seed);
-    let drawn = Scenario::draw(&mut rng);
+    let drawn = Scenario::draw(seed, &mut rng);
     let mut world = World::<R>::new(scenario.unwrap_or(drawn), rng, order, trace);
     world.run_out();
     world.report(seed)
@@ -167,7 +167,7 @@ pub fn run<R: Rules>(seed: u64, scenario: Option<Scenario>, order: Order, trace:
 /// Runs one seed with all rules, and keeps its messages and records.
 pub fn record(seed: u64) -> Recorder {
     let mut rng = StdRng::seed_from_u64(seed);
-    let scenario = Scenario::draw(&mut rng);
+    let scenario = Scenario::draw(seed, &mut rng);
     let mut world = World::<Strict>::new(scenario, rng, Order::WritesFirst, false);
     world.recorder = Some(Recorder::default());
     world.run_out();
@@ -252,6 +252,7 @@ impl<R: Rules> World<R> {
         self.plan_faulty();
         self.plan_theft();
         self.plan_freeze();
+        self.plan_surpluses();
         if let Some(member) = self.scenario.away {
             let at = self.rng.gen_range(0..self.scenario.chaos_ms / 2);
             self.at(at, ScheduledEvent::Leaves(member));

@@ -176,3 +176,9 @@ fn a_payment_against_a_guardians_stop_is_noticed() {
     let scenario = overseen(Oversight { stops: true, ..Oversight::default() });
     holds(noticed(&scenario, OmittedRule::StopsOff), "although a guardian stopped it");
 }
+
+#[test]
+fn a_surplus_that_the_group_cannot_spare_is_noticed() {
+    let scenario = Scenario { has_reserve: true, deposits: 2, ..Scenario::quiet(shape(3, 2, 2)) };
+    holds(noticed(&scenario, OmittedRule::SurplusOff), "approves a surplus");
+}

@@ -21,6 +21,14 @@ fn messages_of_bridges_are_paid_under_faults() {
 }
 
 #[test]
+fn payments_to_a_reserve_end_under_faults() {
+    let seeds = (0..).filter(|seed| Scenario::of(*seed).has_reserve).take(8);
+    let reports: Vec<Report> = seeds.map(|seed| run(seed, OmittedRule::None, false)).collect();
+    assert_eq!(reports.iter().find_map(|report| Some((report.seed, report.violation.as_ref()?))), None);
+    assert!(reports.iter().map(|report| report.paid).sum::<usize>() > 8);
+}
+
+#[test]
 fn a_seed_tells_the_same_story_each_time() {
     let story = || run(7, OmittedRule::None, true).trace;
     assert_eq!(story(), story());
