@@ -246,7 +246,7 @@ async fn the_funds_of_a_held_payment_are_no_surplus() {
         let held = site.until(Fleet::SOURCE, "above-the-tier", |it| it["state"] == "held").await;
         site.eventually(
             async || site.igra("status").await,
-            |it| it.contains(&format!("igra why --event {}", held["event"].as_str().unwrap())),
+            |it| it.contains(&format!("igra why --key {}", held["event"].as_str().unwrap())),
         )
         .await;
     })
