@@ -1125,7 +1125,9 @@ tests:
     - exp_labels: {namespace: shop, group: till, severity: warning}
       exp_annotations:
         summary: Group till keeps funds that belong in its reserve
-        description: The balance of shop/till has been above reserve.high for two hours.
+        description: >-
+          The balance of shop/till has been above reserve.high for two hours. If a request keeps the funds there,
+          `igra status` names it.
         runbook: docs/runbook.md#the-reserve-does-not-refill-the-group
 
 # The refill job disappears.

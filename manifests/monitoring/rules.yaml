@@ -675,7 +675,9 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: Group {{ $labels.group }} keeps funds that belong in its reserve
-      description: The balance of {{ $labels.namespace }}/{{ $labels.group }} has been above reserve.high for two hours.
+      description: >-
+        The balance of {{ $labels.namespace }}/{{ $labels.group }} has been above reserve.high for two hours. If a request
+        keeps the funds there, `igra status` names it.
       runbook: docs/runbook.md#the-reserve-does-not-refill-the-group
 
   - alert: IgraRefillJobDown

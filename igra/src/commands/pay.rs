@@ -120,7 +120,7 @@ impl Pay {
         };
         self.refuse_unnamed_repeat(id, &known)?;
         if known.is_empty() {
-            surplus::check(&mut payer, &request).await?;
+            surplus::check(&payer, &request)?;
         }
         // Another member would take it, and then the members would contradict each other.
         let is_other =

@@ -117,6 +117,7 @@ impl<R: Rules> Coordinator<R> {
             self.announce_rest();
         }
         self.end_delay_due();
+        self.events.follow_reserves(&self.policy.present_reserves);
         self.finalise();
         self.judge_rest();
         self.catch_up_due();

@@ -51,6 +51,8 @@ pub enum Rule {
     Above,
     /// A member gives no approval and no partial for what a guardian has stopped.
     Stops,
+    /// A payment to the reserve leaves the low mark and the funds of all open requests.
+    Surplus,
 }
 
 /// The rules that a coordinator keeps.

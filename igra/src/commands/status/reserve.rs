@@ -8,7 +8,7 @@ use crate::{payments::refills, terminal::time};
 
 pub(super) fn print(reserve: &ReserveStatus, spendable: Sompi) {
     println!("reserve  {}", visible(&reserve.address));
-    for line in details(reserve).into_iter().chain(surplus_obstacle(reserve, spendable).map(str::to_owned)) {
+    for line in details(reserve).into_iter().chain(surplus_obstacle(reserve, spendable)) {
         println!("         {}", visible(&line));
     }
 }
@@ -27,16 +27,29 @@ fn details(reserve: &ReserveStatus) -> Vec<String> {
     lines
 }
 
-fn surplus_obstacle(reserve: &ReserveStatus, spendable: Sompi) -> Option<&'static str> {
+fn surplus_obstacle(reserve: &ReserveStatus, spendable: Sompi) -> Option<String> {
     if reserve.least_surplus_sompi.is_none() {
         return Some(
-            "the policy allows no surplus now: the reserve is in destinations.deny, or is being replaced or removed",
+            "the policy allows no surplus now: the reserve is in destinations.deny, or is being replaced or removed".to_owned(),
         );
     }
-    let spare =
-        spendable.checked_sub(reserve.waiting_sompi.0).filter(|spare| *spare > reserve.high_sompi.0)?;
-    (spare.checked_sub(reserve.target_sompi.0)? > reserve.funds?.balance_sompi.0)
-        .then_some("the job does not return a surplus that is larger than the reserve's balance: see its log")
+    let high = reserve.high_sompi.0;
+    if let (Some(spare), Some(event)) = (reserve.spare_sompi, reserve.largest_open_event)
+        && spendable > high
+        && spare.0.saturating_add(reserve.low_sompi.0) <= high
+    {
+        return Some(format!(
+            "open requests keep funds in the group: `igra why --key {event}` shows the largest"
+        ));
+    }
+    let (free, funds) =
+        (spendable.checked_sub(reserve.waiting_sompi.0).filter(|free| *free > high)?, reserve.funds?);
+    (free.checked_sub(reserve.target_sompi.0)?.saturating_add(funds.cold_balance_sompi.0)
+        > funds.balance_sompi.0)
+        .then(|| {
+            "the job does not return a surplus that is larger than the reserve's balance: see its log"
+                .to_owned()
+        })
 }
 
 #[cfg(test)]
@@ -54,6 +67,10 @@ mod tests {
         assert_eq!(obstacle(json!({"waitingSompi": "100000000"}), "1003"), None);
         assert!(obstacle(json!({}), "1003").unwrap().contains("larger than the reserve's balance"));
         assert!(obstacle(json!({"leastSurplusSompi": null}), "2").unwrap().contains("destinations.deny"));
+        let event = "ab".repeat(32);
+        assert!(
+            obstacle(json!({"spareSompi": "0", "largestOpenEvent": event}), "9").unwrap().contains(&event)
+        );
     }
 
     #[test]

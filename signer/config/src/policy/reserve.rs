@@ -143,7 +143,10 @@ fn marks_loosen(new: &ReserveRule, old: &ReserveRule) -> Vec<String> {
     });
     let (least, before) = (new.least_surplus(), old.least_surplus());
     let smaller = (least < before).then(|| format!("the smallest surplus falls from {before} to {least}"));
-    raised.chain(smaller).collect()
+    let (Kas(low), Kas(old_low)) = (new.low, old.low);
+    let lower =
+        (low < old_low).then(|| format!("a surplus may leave less: low falls from {old_low} to {low}"));
+    raised.chain(smaller).chain(lower).collect()
 }
 
 /// The former addresses of one block that the other does not name at all.

@@ -61,7 +61,7 @@ pub enum DenialCode {
     /// The recipient is not in the policy's list.
     DestinationNotAllowed,
     /// The payment would exceed a spending limit, together with the payments that were made or approved in the limit's
-    /// window.
+    /// window. With the rule `reserve.low`, a payment to the reserve exceeds what the group can spare.
     VolumeExceeded,
     /// The deadline passed before this member approved the payment.
     DeadlinePassed,

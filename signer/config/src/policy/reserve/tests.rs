@@ -106,7 +106,7 @@ fn each_looser_reserve_is_named() {
     for (new, old, expected) in [
         (&open, &usual, vec!["may be paid", "every source may pay the reserve"]),
         (&usual, &usual, vec![]),
-        (&policy(edited(|it| it.low = kas(5))), &usual, vec![]),
+        (&policy(edited(|it| it.low = kas(5))), &usual, vec!["low falls from 10 KAS to 5 KAS"]),
         (
             &usual,
             &without,

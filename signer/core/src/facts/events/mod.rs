@@ -7,6 +7,7 @@ pub(crate) mod intake;
 pub(crate) mod lapsed;
 pub(crate) mod source_names;
 pub(crate) mod state;
+pub(crate) mod surplus;
 pub(crate) mod unloaded;
 pub(crate) mod verdict;
 pub(crate) mod void;

@@ -84,6 +84,7 @@ impl<R: Rules> Facts<'_, R> {
                 self.held_by_people(event, dates.seen, now)
                     .or(by_volume)
                     .or_else(by_baseline)
+                    .or_else(|| self.held_as_surplus(&event.payment, approved, beside))
                     .unwrap_or(Verdict::Allow)
             }
         }

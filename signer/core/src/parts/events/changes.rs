@@ -11,6 +11,10 @@ impl Events {
     pub(crate) fn set_verdict(&mut self, event: EventKey, verdict: Option<Verdict>, out: &mut Out) {
         let Some(session) = self.sessions.get_mut(&event) else { return };
         let before = std::mem::replace(&mut session.verdict, verdict);
+        let is_denial = |verdict: &Option<Verdict>| matches!(verdict, Some(Verdict::Deny { .. }));
+        if is_denial(&before) != is_denial(&session.verdict) && !self.owed.reserves().is_empty() {
+            self.owed.update(session, self.waiting.contains(&event));
+        }
         if before.as_ref().map(Verdict::code) == session.verdict.as_ref().map(Verdict::code) {
             return;
         }

@@ -1,6 +1,7 @@
 //! The events that the group was asked to pay, and how each one stands.
 
 pub(crate) mod changes;
+pub(crate) mod owed;
 pub(crate) mod proofs;
 pub(crate) mod recent;
 pub(crate) mod reopened;
@@ -12,8 +13,8 @@ pub(crate) mod waiting;
 use std::mem::take;
 
 use self::{
-    proofs::Proofs, recent::Recent, reopened::Reopened, session::Session, unloaded::UnloadedEvents,
-    verifying::Verifying, waiting::Waiting,
+    owed::Owed, proofs::Proofs, recent::Recent, reopened::Reopened, session::Session,
+    unloaded::UnloadedEvents, verifying::Verifying, waiting::Waiting,
 };
 use crate::prelude::*;
 
@@ -45,6 +46,8 @@ pub(crate) struct Events {
     /// When they are told at the latest.
     #[readonly]
     pub announce_by: Option<Millis>,
+    #[readonly]
+    pub owed: Owed,
     pub unloaded: UnloadedEvents,
     pub verifying: Verifying,
     pub proofs: Proofs,
@@ -119,6 +122,7 @@ impl Events {
     pub(crate) fn wait(&mut self, event: EventKey) {
         if self.is_open(&event) {
             self.waiting.insert(event, self.sessions.get(&event));
+            self.update_owed(&event);
         }
     }
 
@@ -134,6 +138,25 @@ impl Events {
     pub(crate) fn stop_waiting(&mut self, event: &EventKey) {
         self.waiting.remove(event, self.sessions.get(event));
         self.held.remove(event);
+        self.update_owed(event);
+    }
+
+    /// Counts the waiting requests again if the policies name other reserves than before.
+    pub(crate) fn follow_reserves(&mut self, reserves: &BTreeSet<Script>) {
+        if self.owed.reserves() != reserves {
+            self.owed = Owed::new(reserves.clone());
+            for event in Vec::from_iter(self.waiting.iter().copied()) {
+                self.update_owed(&event);
+            }
+        }
+    }
+
+    fn update_owed(&mut self, event: &EventKey) {
+        if !self.owed.reserves().is_empty()
+            && let Some(session) = self.sessions.get(event)
+        {
+            self.owed.update(session, self.waiting.contains(event));
+        }
     }
 
     /// Asks the verifier about the next waiting events. The rest follows with the answers.

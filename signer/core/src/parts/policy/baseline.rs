@@ -93,5 +93,6 @@ impl PolicyInForce {
         let earlier = self.earlier().map_or(self.rules.fee, |earlier| earlier.fee);
         self.fee.max = self.rules.fee.max.min(earlier.max);
         self.fee.max_sompi_per_gram = self.rules.fee.max_sompi_per_gram.min(earlier.max_sompi_per_gram);
+        self.present_reserves = self.both().filter_map(Policy::reserve_script).collect();
     }
 }

@@ -32,6 +32,8 @@ pub(crate) struct PolicyInForce {
     earliest_end: Option<Millis>,
     /// The fees that both allow.
     pub fee: FeeLimits,
+    /// The reserve of each of them.
+    pub present_reserves: BTreeSet<Script>,
     pub volumes: Volumes,
     pub source_names: SourceNames,
 }
@@ -40,8 +42,17 @@ impl PolicyInForce {
     /// The volumes are restored later, because they depend on the chain.
     pub(crate) fn restore(rules: Policy, baseline: Option<Baseline>, source_names: SourceNames) -> Self {
         let (digest, fee, volumes) = (rules.digest(), rules.fee, Volumes::unread());
-        let mut policy =
-            Self { rules, digest, baseline, differs: false, earliest_end: None, fee, volumes, source_names };
+        let mut policy = Self {
+            rules,
+            digest,
+            baseline,
+            differs: false,
+            earliest_end: None,
+            fee,
+            present_reserves: BTreeSet::new(),
+            volumes,
+            source_names,
+        };
         policy.combine();
         policy
     }

@@ -13,7 +13,7 @@ use super::{
     group::{GroupView, MemberView},
     sessions::SessionView,
 };
-use crate::prelude::*;
+use crate::{facts::events::surplus::KEEPS_LOW, prelude::*};
 
 impl Explanation {
     /// Explains a payment as a running signer sees it.
@@ -211,6 +211,7 @@ impl Case<'_> {
             DenialCode::AwaitsApprovers => return self.awaits_approvers(),
             DenialCode::Wait => return self.waits(denial),
             DenialCode::Baseline => return self.awaits_baseline(denial),
+            DenialCode::VolumeExceeded if rule == KEEPS_LOW => return self.exceeds_spare(denial),
             DenialCode::RefusedByGuardian | DenialCode::Frozen => return self.stopped(denial),
             DenialCode::Unproven if actual == "unknown_source" => (
                 Reason::ApproversMissing,
