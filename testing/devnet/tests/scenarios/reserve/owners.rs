@@ -63,10 +63,11 @@ async fn owners_refill_lock_and_take_everything_and_each_step_can_be_repeated() 
     owners.run(&twice(&step(TAKE))).await;
 
     assert_eq!([&lock["lockedUtxos"], &lock["remainingUtxos"], &again["lockedUtxos"]], [41, 0, 0]);
+    assert_eq!(again["address"], owners.address());
     let fees: u64 = [refill, lock, take].iter().map(|it| sompi(&it["feeSompi"])).sum();
     assert_eq!(total(owners.world.coins_of_group().await), 25 * SOMPI_PER_KAS);
     assert_eq!(total(owners.world.coins_of_recipient().await), COIN + 375 * SOMPI_PER_KAS - fees);
-    assert!(owners.json(step(TAKE).lines().next().unwrap()).await["file"].is_null());
+    owners.refuses(&format!("{} --output json", step(TAKE).lines().next().unwrap()), r#""file":null"#).await;
     owners.world.stop().await;
 }
 
@@ -222,6 +223,12 @@ async fn wrong_files_keys_and_networks_are_refused_and_nothing_changes() {
         Reserve::parse(&fs::read(folder.join("reserve.json")).unwrap()).unwrap().parameters().clone();
     hasty.network = Network::Mainnet;
     fs::write(folder.join("hasty.json"), Reserve::new(hasty).unwrap().to_json()).unwrap();
+    let on_mainnet = format!("{} --out mainnet.json", new_at(&mainnet).replace("180d", "90d"));
+    let to_group = format!("{} --out group.json", prepare.replace("$TO", "$GROUP"));
+    let wrong_status = format!("{} --descriptor other.json", step("Check the reserve"));
+    assert!(owners.run(&to_group).await.contains("destinations.deny"));
+    assert!(!owners.run(prepare).await.contains("destinations.deny"));
+    assert!(owners.run(&wrong_status).await.contains("holds no funds"));
     let before = owners.run("cat *.json").await;
 
     for (command, reason) in [
@@ -234,6 +241,12 @@ async fn wrong_files_keys_and_networks_are_refused_and_nothing_changes() {
         (new_at("$TO"), "a single key"),
         (new.replace("60000", "20000"), "above `target`"),
         (format!("{new} --max-fee 0.001"), "too low for every owner"),
+        (format!("{on_mainnet} --max-fee 0.04"), "at least 1 KAS"),
+        (format!("{on_mainnet} --max-fee 0.99"), "at least 1 KAS"),
+        (format!("{lock} --descriptor other.json"), "holds no funds"),
+        (format!("{lock} --descriptor other.json --output json"), "NOTHING was locked"),
+        (format!("{prepare} --descriptor other.json"), "holds no funds"),
+        (format!("{} --descriptor other.json", prepare.replacen("take", "recover", 1)), "holds no funds"),
         (format!("{lock} --descriptor missing.json"), "igra reserve descriptor"),
         (format!("{lock} --descriptor edited.json"), "changed or damaged"),
         (format!("{lock} --descriptor cut.json"), "not a reserve descriptor"),
@@ -258,6 +271,7 @@ async fn wrong_files_keys_and_networks_are_refused_and_nothing_changes() {
     }
 
     assert_eq!(owners.run("cat *.json").await, before);
+    owners.run(&format!("{on_mainnet} --max-fee 1")).await;
     owners.await_status("balanceSompi", json!(COIN.to_string())).await;
     owners.world.stop().await;
 }
