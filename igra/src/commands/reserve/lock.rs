@@ -54,9 +54,13 @@ impl Lock {
         let (reserve, key) = (self.descriptor.read()?, Key::read(&self.key)?);
         key.check_refills(&reserve)?;
         let mut node = self.kaspad.connect(reserve.network()).await?;
+        let before = Funds::read(&node, &reserve).await?;
+        before.check_exist(&reserve).context("NOTHING was locked")?;
+        eprintln!("Reserve:       {}", reserve.address());
+        eprintln!("Group:         {}", reserve.group_address());
         eprintln!(
             "The reserve holds {}. A lock stops all refills, and undoing it needs {} of the {} owners.",
-            describe::utxos(&Funds::read(&node, &reserve).await?.reserve),
+            describe::utxos(&before.reserve),
             reserve.parameters().threshold,
             reserve.parameters().owners.len()
         );
@@ -66,7 +70,7 @@ impl Lock {
         let has_stayed_locked = self.persist(&mut node, &reserve, &mut race).await;
         let funds = Funds::read(&node, &reserve).await.context(UNFINISHED)?;
         let left = reserve.lock(&funds.reserve, funds.daa_score, FeeRate::default(), &key.public_key())?;
-        self.report(&funds, &race.accepted(&funds));
+        self.report(&reserve, &funds, &race.accepted(&funds));
         warn(&reserve, &funds, &left);
         ensure!(
             left.transfers.is_empty(),
@@ -108,20 +112,23 @@ impl Lock {
         }
     }
 
-    fn report(&self, funds: &Funds, accepted: &[&Transfer]) {
+    fn report(&self, reserve: &Reserve, funds: &Funds, accepted: &[&Transfer]) {
         let locked = sum(accepted.iter().map(|lock| lock.amount));
         let fee = sum(accepted.iter().map(|lock| lock.fee));
         match self.output {
             Output::Json => println!(
                 "{}",
-                json!({
-                    "lockedSompi": locked.0.to_string(),
-                    "lockedUtxos": accepted.iter().map(|lock| lock.inputs.len()).sum::<usize>(),
-                    "feeSompi": fee.0.to_string(),
-                    "coldBalanceSompi": describe::balance(&funds.cold).0.to_string(),
-                    "remainingSompi": describe::balance(&funds.reserve).0.to_string(),
-                    "remainingUtxos": funds.reserve.len(),
-                })
+                describe::with_addresses(
+                    reserve,
+                    json!({
+                        "lockedSompi": locked.0.to_string(),
+                        "lockedUtxos": accepted.iter().map(|lock| lock.inputs.len()).sum::<usize>(),
+                        "feeSompi": fee.0.to_string(),
+                        "coldBalanceSompi": describe::balance(&funds.cold).0.to_string(),
+                        "remainingSompi": describe::balance(&funds.reserve).0.to_string(),
+                        "remainingUtxos": funds.reserve.len(),
+                    })
+                )
             ),
             Output::Text => {
                 println!("Locked now:    {locked}, for {fee} in fees");

@@ -6,7 +6,10 @@ use igra_scripts::reserve::{Outlook, Reserve};
 use serde_json::{Value, json};
 
 use super::{describe, file::DescriptorFlag, funds::Funds};
-use crate::{kaspad::NodeFlags, terminal::Output};
+use crate::{
+    kaspad::NodeFlags,
+    terminal::{Output, Progress},
+};
 
 #[derive(Args, Debug)]
 pub struct Status {
@@ -26,6 +29,9 @@ impl Status {
         match self.output {
             Output::Json => println!("{}", describe::with_addresses(&reserve, report(&funds, &outlook))),
             Output::Text => print(&reserve, &funds, &outlook),
+        }
+        if let Err(empty) = funds.check_exist(&reserve) {
+            Progress::new().warn(empty.to_string());
         }
         Ok(())
     }

@@ -42,6 +42,7 @@ impl Take {
         let node = self.kaspad.connect(reserve.network()).await?;
         let (mut funds, rate) =
             (Funds::read(&node, &reserve).await?, self.fee_rate.or_estimate(&node).await?);
+        let funds_exist = funds.check_exist(&reserve);
         if self.rehearsal {
             funds = Funds { reserve: Vec::new(), cold: vec![rehearsal::utxo(&reserve, &funds)?], ..funds };
         }
@@ -72,7 +73,7 @@ impl Take {
                 None => format!("There is nothing to spend in a {}", review::name(kind)),
             };
             summary::report_no_file(&reason, self.output);
-            return Ok(());
+            return funds_exist;
         }
         let file = SigningFile::new(reserve.owners().clone(), plan.spends)?;
         reserve.check(&file)?;
