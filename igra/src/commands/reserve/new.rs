@@ -4,7 +4,7 @@ use std::{collections::BTreeMap, path::PathBuf, time::Duration};
 
 use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
-use igra_group::{KeyError, MemberKey, ReserveRule, SignatureScheme, Sompi};
+use igra_group::{KeyError, MemberKey, Network, ReserveRule, SOMPI_PER_KAS, SignatureScheme, Sompi};
 use igra_scripts::reserve::{DAA_PER_SECOND, Parameters, Recovery, Reserve, Share};
 use igra_tx::Script;
 use serde_json::{Value, json};
@@ -20,6 +20,9 @@ pub const EXAMPLES: &str = "Examples:
 The keys, the share, the window, the fee cap and the recovery are part of the reserve's address.
 
 The reserve is optional and unaudited. See docs/guides/keep-a-reserve.md.";
+
+/// A hundred times the relay fee of the heaviest lock of one UTXO, rounded up.
+const LOWEST_MAINNET_FEE_CAP: Sompi = Sompi(SOMPI_PER_KAS);
 
 #[derive(Args, Debug)]
 pub struct New {
@@ -52,7 +55,7 @@ pub struct New {
     /// How old a UTXO must be before a refill can spend it
     #[arg(long, value_name = "TIME", default_value = "24h", value_parser = daa_scores)]
     window: u64,
-    /// The highest fee of a refill or a lock
+    /// The highest fee of a refill or a lock. At least 1 on mainnet
     #[arg(long, value_name = "KAS", default_value = "2")]
     max_fee: Sompi,
     /// How many owners can recover funds that have been locked for --recovery-after [default: no recovery]
@@ -106,6 +109,15 @@ impl New {
         let reserve = Reserve::new(parameters)?;
         rehearsal::check_rules(&reserve)
             .context("specify --recovery-after in days, such as 180d (m means minutes)")?;
+        // An existing descriptor is only compared, so its reserve is not new.
+        ensure!(
+            reserve.network() != Network::Mainnet
+                || self.max_fee >= LOWEST_MAINNET_FEE_CAP
+                || self.out.exists(),
+            "if the network's fees rise above {}, nobody can lock this reserve, and the cap can never change: raise \
+             --max-fee to at least {LOWEST_MAINNET_FEE_CAP}",
+            self.max_fee
+        );
         ensure!(
             self.balance >= reserve.smallest_refillable(),
             "with a share of {}, a refill needs a balance of {}: raise --balance or --share",

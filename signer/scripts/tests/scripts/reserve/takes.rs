@@ -66,6 +66,15 @@ fn one_owner_recovers_only_the_old_utxos_of_the_cold_address() {
 }
 
 #[test]
+fn one_kas_pays_a_hundred_times_for_the_lock_that_a_recovery_needs() {
+    let reserve = example(7);
+
+    let locks = reserve.lock(&coins(reserve.script(), &[COIN]), NOW, lowest_rate(), &public(7)).unwrap();
+
+    assert!(100 * locks.transfers[0].fee.0 <= KAS);
+}
+
+#[test]
 fn a_reserve_without_a_recovery_plans_none() {
     let reserve = changed(&example(3), |it| it.recovery = None);
 
