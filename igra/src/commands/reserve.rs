@@ -1,6 +1,7 @@
 //! `igra reserve`: the commands for a reserve, from which the chain lets only a share reach the group in each window.
 
 mod balances;
+mod block_rate;
 mod describe;
 mod descriptor;
 mod file;

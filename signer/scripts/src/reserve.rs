@@ -39,7 +39,8 @@ pub use share::Share;
 pub use take::{TakeError, Withdrawal};
 pub use transfer::{Transfer, TransferError};
 
-/// The rate at which the DAA score grows.
+/// The factor between a policy's times and the DAA scores in the scripts. It is part of format 1, and stays 10 even if
+/// Kaspa's block rate changes: with another value, the same policy would derive another address.
 pub const DAA_PER_SECOND: u64 = 10;
 /// The script names each owner twice and the refill key once, and nodes relay at most 15 signature operations.
 pub const MAX_OWNERS: usize = 7;

@@ -5,10 +5,10 @@ use clap::Args;
 use igra_scripts::reserve::{Outlook, Reserve};
 use serde_json::{Value, json};
 
-use super::{describe, file::DescriptorFlag, funds::Funds};
+use super::{block_rate::BlockRate, describe, file::DescriptorFlag, funds::Funds};
 use crate::{
     kaspad::NodeFlags,
-    terminal::{Output, Progress},
+    terminal::{Output, Progress, in_words},
 };
 
 #[derive(Args, Debug)]
@@ -24,22 +24,33 @@ pub struct Status {
 impl Status {
     pub async fn run(self) -> Result<()> {
         let reserve = self.descriptor.read()?;
-        let funds = Funds::read(&self.kaspad.connect(reserve.network()).await?, &reserve).await?;
+        let (node, progress) = (self.kaspad.connect(reserve.network()).await?, Progress::new());
+        let funds = Funds::read(&node, &reserve).await?;
+        let rate = BlockRate::measure(&node).await.unwrap_or_else(|error| {
+            progress.warn(format!("the block rate is unknown: {}", in_words(&error)));
+            None
+        });
         let outlook = reserve.outlook(&funds.all(), funds.daa_score);
         match self.output {
-            Output::Json => println!("{}", describe::with_addresses(&reserve, report(&funds, &outlook))),
+            Output::Json => {
+                println!("{}", describe::with_addresses(&reserve, report(&funds, &outlook, rate)))
+            }
             Output::Text => print(&reserve, &funds, &outlook),
         }
         if let Err(empty) = funds.check_exist(&reserve) {
-            Progress::new().warn(empty.to_string());
+            progress.warn(empty.to_string());
+        }
+        if let Some(warning) = rate.and_then(|rate| rate.warning(&reserve, outlook.balance)) {
+            progress.warn(warning);
         }
         Ok(())
     }
 }
 
-fn report(funds: &Funds, outlook: &Outlook) -> Value {
+fn report(funds: &Funds, outlook: &Outlook, rate: Option<BlockRate>) -> Value {
     json!({
         "daaScore": funds.daa_score,
+        "blocksPerSecond": rate.map(BlockRate::per_second),
         "balanceSompi": outlook.balance.0.to_string(),
         "utxos": funds.reserve.len(),
         "availableSompi": outlook.available.0.to_string(),

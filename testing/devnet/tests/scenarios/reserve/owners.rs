@@ -228,7 +228,8 @@ async fn wrong_files_keys_and_networks_are_refused_and_nothing_changes() {
     let wrong_status = format!("{} --descriptor other.json", step("Check the reserve"));
     assert!(owners.run(&to_group).await.contains("destinations.deny"));
     assert!(!owners.run(prepare).await.contains("destinations.deny"));
-    assert!(owners.run(&wrong_status).await.contains("holds no funds"));
+    let shown = owners.run(&wrong_status).await;
+    assert!(shown.contains("holds no funds") && !shown.contains("block rate is unknown"), "{shown}");
     let before = owners.run("cat *.json").await;
 
     for (command, reason) in [
