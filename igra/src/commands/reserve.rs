@@ -21,7 +21,6 @@ mod take;
 
 use anyhow::Result;
 use clap::Subcommand;
-use igra_scripts::reserve::Withdrawal;
 
 pub const EXAMPLES: &str = "Examples:
   igra reserve status --node grpc://localhost:16110
@@ -52,10 +51,10 @@ pub enum Reserve {
     Run(Box<run::Run>),
     /// Stop all refills, by moving the funds to the cold address. Needs one owner's key or the refill key.
     Lock(lock::Lock),
-    /// Write a signing file in which the owners send all funds to an address. Needs no key.
+    /// Write a signing file in which the owners send all funds, or a part, to an address. Needs no key.
     Take(take::Take),
     /// Write a signing file in which fewer owners spend funds that were locked long ago. Needs no key.
-    Recover(take::Take),
+    Recover(take::Prepare),
     /// Review a signing file, and add one owner's signatures. Needs no network.
     Sign(sign::Sign),
     /// Send a signing file that enough owners have signed. Needs no key.
@@ -71,8 +70,8 @@ impl Reserve {
             Self::Refill(command) => command.run().await,
             Self::Run(command) => command.run().await,
             Self::Lock(command) => command.run().await,
-            Self::Take(command) => command.run(Withdrawal::Take).await,
-            Self::Recover(command) => command.run(Withdrawal::Recovery).await,
+            Self::Take(command) => command.run().await,
+            Self::Recover(command) => command.recover().await,
             Self::Sign(command) => command.run(),
             Self::Send(command) => command.run().await,
         }

@@ -48,7 +48,7 @@ pub struct Sent {
 #[derive(Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase", tag = "state")]
 pub enum Outcome {
-    /// The destination holds its output.
+    /// The destination holds its output, or its remainder is unspent.
     Accepted,
     /// Neither its inputs nor its output exist. A Kaspa node cannot tell which transaction has spent the inputs.
     Spent,
@@ -72,6 +72,9 @@ impl SendFlags {
             Output::Json => println!("{}", json!({"transactions": sent})),
             Output::Text => sent.iter().for_each(print),
         }
+        if file.remainder().is_some() {
+            check_part(file, &sent)?;
+        }
         let rejected = sent.iter().filter(|it| matches!(it.outcome, Outcome::Rejected { .. })).count();
         ensure!(
             rejected == 0,
@@ -80,6 +83,19 @@ impl SendFlags {
         );
         Ok((sent, node))
     }
+}
+
+/// Unlike a file that sends everything, a second file for an amount can pay twice.
+fn check_part(file: &SigningFile, sent: &[Sent]) -> Result<()> {
+    let open = file.spends().iter().zip(sent).filter(|(_, it)| it.outcome != Outcome::Accepted);
+    let unproven = super::summary::sum(open.map(|(spend, _)| spend.amount));
+    ensure!(
+        unproven == Sompi::ZERO,
+        "the Kaspa node does not show that {unproven} have arrived, but a new file could pay them TWICE. A rejected \
+         transaction stays valid, so send this file again. Look up each `spent` transaction in a block explorer, and \
+         take only the amounts of those that the chain never accepted"
+    );
+    Ok(())
 }
 
 /// Submits each transaction whose UTXOs are unspent, and waits until those UTXOs are spent.
@@ -107,7 +123,9 @@ async fn send(
     let sent = signed.iter().zip(rejections).map(|((_, transaction), rejection)| {
         let transaction = kaspa::transaction_id(transaction);
         let outcome = match rejection {
-            _ if unspent.contains_key(&Outpoint { transaction, index: 0 }) => Outcome::Accepted,
+            _ if (0..2).any(|index| unspent.contains_key(&Outpoint { transaction, index })) => {
+                Outcome::Accepted
+            }
             Some(reason) => Outcome::Rejected { reason },
             None => Outcome::Spent,
         };

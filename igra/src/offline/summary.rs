@@ -44,6 +44,9 @@ pub fn show_totals(file: &SigningFile, recipient: &str) {
     let spends = file.spends();
     eprintln!("Spends:       {}", sum(spends.iter().map(Spend::total)));
     eprintln!("Fees:         {}", sum(spends.iter().map(Spend::fee)));
+    if let Some(remainder) = file.remainder() {
+        eprintln!("Returns:      {remainder}, to the address that it comes from");
+    }
     eprintln!("Sends:        {}", sum(spends.iter().map(|spend| spend.amount)));
     eprintln!("To:           {} ({recipient})", destination(file, &spends[0]));
     eprintln!("Fingerprint:  {}", file.fingerprint());

@@ -11,7 +11,7 @@ mod spend;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use igra_group::{Digest, MemberKey, SignatureScheme, Wallet, tagged_hash};
+use igra_group::{Digest, MemberKey, SignatureScheme, Sompi, Wallet, tagged_hash};
 use igra_tx::{SigHash, Signature};
 use kaspa_consensus_core::tx::Transaction;
 use secp256k1::{Message, SECP256K1, XOnlyPublicKey, schnorr};
@@ -19,6 +19,7 @@ use secp256k1::{Message, SECP256K1, XOnlyPublicKey, schnorr};
 pub use error::FileError;
 pub(crate) use plan::Terms;
 pub use plan::{Misleading, Plan};
+pub(crate) use spend::SMALLEST_PART;
 pub use spend::{Input, MAX_GRAMS, Spend, Timelock};
 
 /// The most UTXOs that one file spends.
@@ -72,12 +73,20 @@ impl SigningFile {
         &self.spends
     }
 
+    /// The sum that returns to the inputs' addresses, if the file spends only a part of a UTXO.
+    pub fn remainder(&self) -> Option<Sompi> {
+        self.spends.iter().filter_map(|spend| spend.remainder).reduce(Sompi::saturating_add)
+    }
+
     /// A hash of everything but the signatures. It reveals accidental damage, and members can compare it.
     pub fn fingerprint(&self) -> Digest {
         let mut bytes =
             borsh::to_vec(&(self.wallet.group_id(), &self.spends)).expect("a vector takes all bytes");
         let timelocks = Vec::from_iter(self.spends.iter().map(|spend| spend.timelock));
-        if timelocks.iter().any(Option::is_some) {
+        if self.remainder().is_some() {
+            let remainders = Vec::from_iter(self.spends.iter().map(|spend| spend.remainder));
+            bytes.extend(borsh::to_vec(&(timelocks, remainders)).expect("a vector takes all bytes"));
+        } else if timelocks.iter().any(Option::is_some) {
             bytes.extend(borsh::to_vec(&timelocks).expect("a vector takes all bytes"));
         }
         Digest(tagged_hash(FINGERPRINT_TAG, &bytes))

@@ -10,7 +10,10 @@ use igra_scripts::{
 use igra_tx::Script;
 use serde_json::{Value, json};
 
-use crate::{offline::summary, terminal::Output};
+use crate::{
+    offline::summary,
+    terminal::{Output, Progress},
+};
 
 pub fn name(kind: Withdrawal) -> &'static str {
     if kind == Withdrawal::Recovery { "recovery" } else { "take" }
@@ -50,6 +53,9 @@ pub fn report(
     is_rehearsal: bool,
     output: Output,
 ) {
+    if !is_rehearsal {
+        advise(reserve, file);
+    }
     let lacks = if is_rehearsal {
         reserve.parameters().owners.len() - file.signed_by().count()
     } else {
@@ -59,6 +65,7 @@ pub fn report(
         Output::Json => {
             let mut report = summary::json(path, file);
             report["lacks"] = lacks.into();
+            report["remainderSompi"] = file.remainder().unwrap_or_default().0.to_string().into();
             report["kind"] = name(kind).into();
             report["transactions"] = file.spends().iter().map(|spend| transaction(reserve, spend)).collect();
             println!("{report}");
@@ -67,6 +74,22 @@ pub fn report(
             let flag = if is_rehearsal { " --rehearsal" } else { "" };
             println!("{}{flag}", summary::next_step(path, lacks, "owner", "igra reserve"));
         }
+    }
+}
+
+fn advise(reserve: &Reserve, file: &SigningFile) {
+    let progress = Progress::new();
+    let mut inputs = file.spends().iter().flat_map(|spend| &spend.inputs);
+    if file.remainder().is_some() && inputs.any(|input| input.script() == *reserve.script()) {
+        progress.warn("send this file before the next refill, which can invalidate it. An unlocked remainder then waits one window");
+    }
+    if file.spends()[0].to == reserve.parameters().group {
+        progress.warn(format!(
+            "the group returns its surplus to the reserve. BEFORE you send this file, request the payments that it is \
+             for. If owners' keys are lost or stolen, first add {} to the policy's destinations.deny and cancel any \
+             waiting surplus request, or else take the funds to another address",
+            reserve.address()
+        ));
     }
 }
 
@@ -81,6 +104,7 @@ fn transaction(reserve: &Reserve, spend: &Spend) -> Value {
     json!({
         "utxos": Vec::from_iter(spend.inputs.iter().map(utxo)),
         "amountSompi": spend.amount.0.to_string(),
+        "remainderSompi": spend.remainder.unwrap_or_default().0.to_string(),
         "feeSompi": spend.fee().0.to_string(),
     })
 }

@@ -35,6 +35,9 @@ impl Submit {
             Progress::new().done(rehearsal::conclude(&reserve, &sent)?);
             return Ok(());
         }
+        if file.remainder().is_some() {
+            return Ok(());
+        }
         check_the_rest(&file, &sent, &Funds::read(&node, &reserve).await?)
     }
 }

@@ -2,12 +2,13 @@
 
 use std::path::PathBuf;
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 use clap::Args;
+use igra_group::Sompi;
 
 use super::{describe, file::DescriptorFlag, key::Key, rehearsal, review};
 use crate::{
-    offline::{self, terms::Terms},
+    offline::{self, summary::sum, terms::Terms},
     terminal::{Output, confirm},
 };
 
@@ -24,6 +25,9 @@ pub struct Sign {
     /// The address that the file must pay. Get it from a source other than the file
     #[arg(long, value_name = "ADDRESS")]
     to: String,
+    /// Refuse the file unless it sends exactly this amount
+    #[arg(long, value_name = "KAS")]
+    amount: Option<Sompi>,
     #[command(flatten)]
     terms: Terms,
     /// Refuse the file unless it spends only the small amount of a rehearsal
@@ -45,6 +49,13 @@ impl Sign {
         let kind =
             reserve.check(&file).with_context(|| format!("{} is not safe to sign", self.file.display()))?;
         self.terms.check(&file, &self.to)?;
+        if let Some(expected) = self.amount {
+            let sent = sum(file.spends().iter().map(|spend| spend.amount));
+            ensure!(
+                sent == expected,
+                "the file sends {sent}, not {expected}: ask for a file with the agreed amount"
+            );
+        }
         if self.rehearsal {
             rehearsal::check_inputs(&reserve, &file)?;
         }

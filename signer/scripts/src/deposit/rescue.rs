@@ -58,7 +58,7 @@ pub fn check(file: &SigningFile) -> Result<Vec<Attribution>, RescueError> {
     let mut attributions = Vec::new();
     for (number, spend) in (1..).zip(file.spends()) {
         let inputs = spend.inputs.iter().map(account).collect::<Option<Vec<_>>>();
-        let (Some(inputs), None) = (inputs, spend.timelock) else {
+        let (Some(inputs), None, None) = (inputs, spend.timelock, spend.remainder) else {
             return Err(RescueError::NotADeposit(number));
         };
         let credited = deposits.forwarded(&spend.blank(file.wallet())).map(|(account, _)| account);

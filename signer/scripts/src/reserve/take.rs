@@ -1,9 +1,10 @@
 //! Plans and checks the signing files with which owners take or recover a reserve's funds.
 
+use igra_group::Sompi;
 use igra_tx::{Coin, FeeRate, MINIMUM_SOMPI_PER_GRAM, SMALLEST_PAYMENT, Script};
 
 use super::{Recovery, Reserve, largest_first, script::TAKE};
-use crate::signing::{Input, Misleading, Plan, SigningFile, Terms};
+use crate::signing::{Input, Misleading, Plan, SMALLEST_PART, SigningFile, Terms};
 
 /// The way in which a signing file spends from a reserve.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -34,6 +35,17 @@ pub enum TakeError {
     /// The totals of the file cannot be trusted.
     #[error(transparent)]
     Misleading(#[from] Misleading),
+    /// The amount of a partial take is too small or too large.
+    #[error(
+        "cannot take {amount} of the spendable {spendable}: a part must be at least {least}, and must leave as much after the fees. Change the amount, or take everything",
+        least = SMALLEST_PART
+    )]
+    Part {
+        /// The amount, as requested.
+        amount: Sompi,
+        /// The balance of both addresses, without recent mining rewards.
+        spendable: Sompi,
+    },
 }
 
 impl Reserve {
@@ -41,6 +53,20 @@ impl Reserve {
     /// take of its inputs, so owners lock first.
     pub fn take(&self, utxos: &[Coin], daa_score: u64, to: &Script, rate: FeeRate) -> Plan {
         self.plan(utxos, daa_score, to, rate, None)
+    }
+
+    /// Plans the transactions in which k owners send exactly this amount. The remainder of a UTXO returns to its address.
+    pub fn take_part(
+        &self,
+        utxos: &[Coin],
+        daa_score: u64,
+        to: &Script,
+        rate: FeeRate,
+        amount: Sompi,
+    ) -> Result<Plan, TakeError> {
+        let (inputs, _) = self.spendable_inputs(utxos, daa_score, None);
+        let spendable = inputs.iter().map(|input| input.amount).fold(Sompi::ZERO, Sompi::saturating_add);
+        self.terms(to, rate, None).plan_part(inputs, amount).ok_or(TakeError::Part { amount, spendable })
     }
 
     /// Plans the transactions in which fewer owners send the old UTXOs of the cold address to one address.
@@ -83,6 +109,17 @@ impl Reserve {
         rate: FeeRate,
         timelock: Option<Recovery>,
     ) -> Plan {
+        let (inputs, immature) = self.spendable_inputs(utxos, daa_score, timelock);
+        Plan { immature, ..self.terms(to, rate, timelock).plan(inputs) }
+    }
+
+    /// Also returns the UTXOs that are too young.
+    fn spendable_inputs(
+        &self,
+        utxos: &[Coin],
+        daa_score: u64,
+        timelock: Option<Recovery>,
+    ) -> (Vec<Input>, Vec<Coin>) {
         let (branch, sources) = self.sources(timelock);
         let (mut inputs, mut immature) = (Vec::new(), Vec::new());
         for (script, redeem_script) in sources {
@@ -95,9 +132,12 @@ impl Reserve {
                 inputs.push(Input { outpoint, amount, redeem_script: redeem_script.to_vec(), branch });
             }
         }
+        (inputs, immature)
+    }
+
+    fn terms<'a>(&'a self, to: &'a Script, rate: FeeRate, timelock: Option<Recovery>) -> Terms<'a> {
         let rate = rate.max(FeeRate::new(MINIMUM_SOMPI_PER_GRAM));
-        let terms = Terms { wallet: &self.owners, timelock, to, rate, least: SMALLEST_PAYMENT };
-        Plan { immature, ..terms.plan(inputs) }
+        Terms { wallet: &self.owners, timelock, to, rate, least: SMALLEST_PAYMENT }
     }
 
     /// The branch of a take or a recovery, and the output script and redeem script of each address that has it.

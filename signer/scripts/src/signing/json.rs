@@ -1,4 +1,4 @@
-//! Reads and writes signing files. `releases/signing-file-1*.json` freeze the format.
+//! Reads and writes signing files. `releases/signing-file-*.json` freeze the formats.
 
 use std::collections::BTreeMap;
 
@@ -9,6 +9,8 @@ use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use super::{FileError, Input, SigningFile, Spend, Timelock};
 
 const FORMAT: u32 = 1;
+/// Only files that need it have this format, so that older versions can sign all others.
+const FORMAT_WITH_REMAINDER: u32 = 2;
 
 /// The one field that every format has.
 #[derive(Deserialize)]
@@ -37,6 +39,8 @@ struct StoredSpend {
     amount_sompi: Sompi,
     #[serde(skip_serializing_if = "Option::is_none")]
     timelock: Option<Timelock>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    remainder_sompi: Option<Sompi>,
 }
 
 #[derive(Deserialize, Serialize)]
@@ -53,7 +57,7 @@ impl SigningFile {
     /// Reads a file, and verifies its fingerprint and all its signatures.
     pub fn parse(bytes: &[u8]) -> Result<Self, FileError> {
         let Header { format } = decode::<Header>(bytes)?;
-        if format != FORMAT {
+        if ![FORMAT, FORMAT_WITH_REMAINDER].contains(&format) {
             return Err(FileError::Format(format));
         }
         let StoredFile { format: _, network, threshold, public_keys, transactions, fingerprint, signatures } =
@@ -64,7 +68,7 @@ impl SigningFile {
         let spends =
             transactions.into_iter().map(|spend| spend.read(network)).collect::<Result<Vec<_>, _>>()?;
         let mut file = Self::new(wallet, spends)?;
-        if file.fingerprint() != fingerprint {
+        if file.fingerprint() != fingerprint || file.format() != format {
             return Err(FileError::Damaged { actual: file.fingerprint() });
         }
         let hashes = file.sighashes();
@@ -86,7 +90,7 @@ impl SigningFile {
             (key.to_string(), Vec::from_iter(signatures.iter().map(|signature| hex::encode(signature.0))))
         };
         let stored = StoredFile {
-            format: FORMAT,
+            format: self.format(),
             network,
             threshold: self.wallet.threshold().needed(),
             public_keys: self.wallet.keys().iter().map(MemberKey::to_string).collect(),
@@ -95,6 +99,10 @@ impl SigningFile {
             signatures: self.signatures.iter().map(signed).collect(),
         };
         serde_json::to_string_pretty(&stored).expect("strings and numbers can be written as JSON") + "\n"
+    }
+
+    fn format(&self) -> u32 {
+        if self.remainder().is_some() { FORMAT_WITH_REMAINDER } else { FORMAT }
     }
 }
 
@@ -111,6 +119,7 @@ impl StoredSpend {
             to: spend.to.to_address(network).expect("a signing file pays only addresses"),
             amount_sompi: spend.amount,
             timelock: spend.timelock,
+            remainder_sompi: spend.remainder,
         }
     }
 
@@ -127,6 +136,7 @@ impl StoredSpend {
             to,
             amount: self.amount_sompi,
             timelock: self.timelock,
+            remainder: self.remainder_sompi,
         })
     }
 }

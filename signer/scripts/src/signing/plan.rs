@@ -9,7 +9,7 @@ use std::{cmp::Reverse, collections::BTreeMap};
 use igra_group::{Sompi, Wallet};
 use igra_tx::{Coin, FeeRate, Script};
 
-use super::{Input, MAX_GRAMS, MAX_INPUTS, SigningFile, Spend, Timelock};
+use super::{Input, MAX_GRAMS, MAX_INPUTS, SMALLEST_PART, SigningFile, Spend, Timelock};
 
 const SPENT_ALONE: Sompi = Sompi(20_000_000);
 
@@ -85,6 +85,34 @@ impl Terms<'_> {
         plan
     }
 
+    /// Sends exactly this amount from the largest UTXOs, if they suffice. The last transaction always has a remainder.
+    pub fn plan_part(&self, mut inputs: Vec<Input>, amount: Sompi) -> Option<Plan> {
+        inputs.sort_by_key(|input| Reverse(input.amount));
+        let after_fee = |draft: &Spend| draft.total().0.saturating_sub(self.fee(draft.grams(self.wallet)).0);
+        let (mut plan, mut missing, least) = (Plan::default(), amount.0, SMALLEST_PART.0);
+        for input in inputs.into_iter().take(MAX_INPUTS) {
+            let whole = self.spend(vec![input]);
+            let split = Spend { remainder: Some(Sompi::ZERO), ..whole.clone() };
+            let (all, divisible) = (after_fee(&whole), after_fee(&split));
+            let part =
+                |sent: u64| Spend { amount: Sompi(sent), remainder: Some(Sompi(divisible - sent)), ..split };
+            // Both the remainder and the amount that is left for the next UTXO must fill an output.
+            let (most, wanted) = (divisible.saturating_sub(least), missing.checked_sub(least)?);
+            if missing <= most {
+                plan.spends.push(part(missing));
+                return Some(plan);
+            }
+            let spend =
+                if all <= wanted { Spend { amount: Sompi(all), ..whole } } else { part(most.min(wanted)) };
+            if spend.amount < SMALLEST_PART {
+                return None;
+            }
+            missing -= spend.amount.0;
+            plan.spends.push(spend);
+        }
+        None
+    }
+
     /// Adds as few transactions as can spend these inputs. Returns the inputs that do not fill an output.
     fn combine(&self, inputs: &[Input], spends: &mut Vec<Spend>) -> Vec<Input> {
         let Some(heaviest) = inputs.iter().max_by_key(|input| input.redeem_script.len()) else {
@@ -111,6 +139,6 @@ impl Terms<'_> {
     }
 
     fn spend(&self, inputs: Vec<Input>) -> Spend {
-        Spend { inputs, to: self.to.clone(), amount: Sompi::ZERO, timelock: self.timelock }
+        Spend { inputs, to: self.to.clone(), amount: Sompi::ZERO, timelock: self.timelock, remainder: None }
     }
 }

@@ -17,9 +17,11 @@ use crate::p2sh;
 
 /// The largest mass of one transaction: a fifth of a block.
 pub const MAX_GRAMS: u64 = 100_000;
+/// The storage mass of two such outputs is [`MAX_GRAMS`].
+pub(crate) const SMALLEST_PART: Sompi = Sompi(20_000_000);
 const MAX_SCRIPT_BYTES: usize = 10_000;
 
-/// A transaction with one output. The amount that the output leaves of the inputs is the fee.
+/// A transaction that pays one address. The amount that the outputs leave of the inputs is the fee.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize)]
 #[non_exhaustive]
 pub struct Spend {
@@ -33,6 +35,11 @@ pub struct Spend {
     // The fingerprint covers timelocks separately, and only in files that have any.
     #[borsh(skip)]
     pub timelock: Option<Timelock>,
+    /// The amount of a second output, which returns to the address of the only input. A file cannot name another
+    /// address for it, and locked funds stay locked.
+    // The fingerprint covers remainders in the same way.
+    #[borsh(skip)]
+    pub remainder: Option<Sompi>,
 }
 
 /// Lets fewer keys spend a UTXO once it has reached an age.
@@ -90,7 +97,9 @@ impl Spend {
 
     /// The amount that goes to the miner.
     pub fn fee(&self) -> Sompi {
-        Sompi(self.total().0.saturating_sub(self.amount.0))
+        Sompi(
+            self.total().0.saturating_sub(self.amount.0).saturating_sub(self.remainder.unwrap_or_default().0),
+        )
     }
 
     /// The fee in sompi per gram, rounded up.
@@ -131,7 +140,12 @@ impl Spend {
             TransactionInput::new(kaspa::outpoint(input.outpoint), script, sequence, sig_ops)
         };
         let inputs = self.inputs.iter().map(input).collect();
-        let outputs = vec![TransactionOutput::new(self.amount.0, kaspa::script_public_key(&self.to))];
+        let output =
+            |amount: Sompi, to: &Script| TransactionOutput::new(amount.0, kaspa::script_public_key(to));
+        // A refill has its remainder first. Signers tell a take to the group from a refill by this order.
+        let mut outputs = vec![output(self.amount, &self.to)];
+        outputs
+            .extend(self.remainder.zip(self.inputs.first()).map(|(rest, from)| output(rest, &from.script())));
         Transaction::new(kaspa::VERSION, inputs, outputs, 0, SUBNETWORK_ID_NATIVE, 0, Vec::new())
     }
 
@@ -146,8 +160,12 @@ impl Spend {
     pub(super) fn problem(&self, wallet: &Wallet) -> Option<&'static str> {
         if self.amount < SMALLEST_PAYMENT {
             Some("sends less than 0.02 KAS")
-        } else if self.amount >= self.total() {
+        } else if self.fee() == Sompi::ZERO {
             Some("leaves nothing for the fee")
+        } else if self.remainder.is_some() && (self.inputs.len() > 1 || self.timelock.is_some()) {
+            Some("has a remainder together with several inputs or a timelock")
+        } else if self.remainder.is_some_and(|remainder| remainder.min(self.amount) < SMALLEST_PART) {
+            Some("splits off less than 0.2 KAS")
         } else if !self.to.is_standard() {
             Some("does not pay an address")
         } else if self.timelock.is_some_and(|timelock| !timelock.fits(wallet)) {

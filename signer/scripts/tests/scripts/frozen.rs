@@ -86,7 +86,7 @@ fn other_files_are_refused_with_their_cause() {
 
     assert_eq!(refusal(""), FileError::Shape { line: 1 });
     assert_eq!(refusal(r#"{"format": 1, "wallet": "backup"}"#), FileError::Shape { line: 1 });
-    assert_eq!(refusal(r#"{"format": 2, "later": true}"#), FileError::Format(2));
+    assert_eq!(refusal(r#"{"format": 3, "later": true}"#), FileError::Format(3));
     assert!(matches!(refusal(&SIGNING_FILE[..SIGNING_FILE.len() / 2]), FileError::Shape { .. }));
     assert!(matches!(refusal(&SIGNING_FILE.replace("2500000000", "2600000000")), FileError::Damaged { .. }));
 }

@@ -17,6 +17,7 @@ use crate::{run, run_file, sign, utxo};
 
 const TAKE: &str = include_str!("../../../../../releases/signing-file-1-take.json");
 const RECOVERY: &str = include_str!("../../../../../releases/signing-file-1-recovery.json");
+const PART: &str = include_str!("../../../../../releases/signing-file-2.json");
 const RESCUE: &str = include_str!("../../../../../releases/signing-file-1.json");
 
 #[test]
@@ -32,6 +33,75 @@ fn any_two_owners_take_everything_from_both_addresses() {
         let file = signed(&reserve, plan.spends.clone(), &owners);
 
         assert_eq!((reserve.check(&file), run_file(&file)), (Ok(Withdrawal::Take), Ok(())));
+    }
+}
+
+#[test]
+fn a_partial_take_pays_exactly_its_amount_and_each_remainder_returns_to_its_own_address() {
+    let reserve = example(3);
+    let mut utxos = coins(reserve.script(), &[50 * KAS, 100 * KAS, 1000]);
+    utxos[1].script = reserve.cold_script().clone();
+    let near_a_whole_utxo = (0..12).map(|step| 100 * KAS - 3 * KAS / 10 + step * KAS / 20);
+
+    for amount in near_a_whole_utxo.chain([KAS / 5, 100 * KAS - 389_800, 149 * KAS]) {
+        let plan = reserve.take_part(&utxos, NOW, &destination(), lowest_rate(), Sompi(amount)).unwrap();
+
+        let file = signed(&reserve, plan.spends, &[3, 1]);
+        assert_eq!((reserve.check(&file), run_file(&file)), (Ok(Withdrawal::Take), Ok(())));
+        assert!(file.remainder().is_some());
+        let transactions = file.transactions().unwrap();
+        assert_eq!(transactions.iter().map(|it| it.outputs[0].value).sum::<u64>(), amount);
+        for (transaction, spent) in transactions.iter().zip([&utxos[1], &utxos[0]]) {
+            for (output, script) in transaction.outputs.iter().zip([&destination(), &spent.script]) {
+                assert_eq!(output.script_public_key, kaspa::script_public_key(script));
+            }
+            let fee = spent.amount.0 - transaction.outputs.iter().map(|it| it.value).sum::<u64>();
+            assert_eq!(fee, super::attempts::grams(transaction) * lowest_rate().get());
+        }
+    }
+}
+
+#[test]
+fn a_part_that_is_too_small_or_leaves_too_little_is_refused() {
+    let (reserve, spendable) = (example(3), Sompi(COIN));
+    let utxos = coins(reserve.script(), &[COIN]);
+
+    for amount in [0, KAS / 5 - 1, COIN - KAS / 5, COIN, u64::MAX].map(Sompi) {
+        let plan = reserve.take_part(&utxos, NOW, &destination(), lowest_rate(), amount);
+
+        assert_eq!(plan, Err(TakeError::Part { amount, spendable }));
+    }
+}
+
+#[test]
+fn the_frozen_partial_take_can_be_completed_but_not_changed() {
+    let mut part = parse(PART);
+    assert_eq!(part.to_json(), PART);
+
+    sign(&mut part, &key(3));
+
+    assert_eq!((frozen().check(&part), run_file(&part)), (Ok(Withdrawal::Take), Ok(())));
+    for (from, to) in [("14999148300", "4999148300"), (r#""format": 2"#, r#""format": 1"#)] {
+        let changed = SigningFile::parse(PART.replace(from, to).as_bytes());
+        assert!(matches!(changed, Err(FileError::Damaged { .. })), "{to}");
+    }
+}
+
+#[test]
+fn only_a_take_of_one_utxo_can_have_a_remainder_and_it_must_fill_an_output() {
+    let split = |text: &str, at: usize, remainder: u64| {
+        let mut spend = parse(text).spends()[at].clone();
+        spend.inputs[0].amount = Sompi(3 * KAS);
+        (spend.amount, spend.remainder) = (Sompi(KAS), Some(Sompi(remainder)));
+        SigningFile::new(frozen().owners().clone(), vec![spend])
+    };
+
+    assert_eq!(frozen().check(&split(TAKE, 0, KAS).unwrap()), Ok(Withdrawal::Take));
+    assert_eq!(rescue::check(&split(RESCUE, 0, KAS).unwrap()), Err(RescueError::NotADeposit(1)));
+    for (text, at, remainder) in
+        [(RECOVERY, 0, KAS), (TAKE, 2, KAS), (TAKE, 0, 0), (TAKE, 0, 2 * KAS), (TAKE, 0, u64::MAX)]
+    {
+        assert!(matches!(split(text, at, remainder), Err(FileError::Transaction { .. })), "{remainder}");
     }
 }
 

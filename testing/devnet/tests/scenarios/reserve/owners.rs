@@ -180,6 +180,34 @@ async fn a_take_that_a_refill_has_overtaken_fails_and_a_lock_can_be_undone() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn owners_take_a_part_once_and_the_rest_stays_as_locked_as_it_was() {
+    let (owners, part) = (Owners::start().await, step("Take a part"));
+    let lines = Vec::from_iter(part.lines());
+    owners.fund(500 * SOMPI_PER_KAS, 3).await;
+    owners.refuses(&part.replace("600", "1500"), "or take everything").await;
+    let everything = format!("{} --out all.json", lines[0].replace(" --amount 600", ""));
+    owners
+        .refuses(&format!("{everything}\n{}", lines[1].replace("take.json", "all.json")), "not 600 KAS")
+        .await;
+
+    let printed = owners.run(&twice(&part)).await;
+
+    assert!(printed.contains("Returns:      399.9") && !printed.contains("new file"), "{printed}");
+    assert_eq!(total(owners.world.coins_of_recipient().await), 600 * SOMPI_PER_KAS);
+    owners.refuses(&part, "IN ADDITION").await;
+
+    owners.run(&format!("rm take.json\n{}\n{}", without(&part, " send "), step(LOCK))).await;
+    owners.refuses(lines[3], "that 600 KAS have arrived").await;
+    owners.run(&format!("rm take.json\n{part}")).await;
+
+    let status = owners.json(&step("Check the reserve")).await;
+    assert_eq!([&status["utxos"], &status["coldUtxos"]], [0, 1]);
+    assert_eq!(sompi(&status["coldBalanceSompi"]) / SOMPI_PER_KAS, 299);
+    assert_eq!(total(owners.world.coins_of_recipient().await), 1_200 * SOMPI_PER_KAS);
+    owners.world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn one_owner_recovers_only_funds_that_have_been_locked_long_enough() {
     let (owners, recovery) = (Owners::start().await, step("Recover with fewer owners"));
     let node = &owners.world.node;
