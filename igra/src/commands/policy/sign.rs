@@ -107,6 +107,9 @@ impl Sign {
                 if carry_lifted(&mut rules, old) {
                     yaml["spec"]["lifted"] = serde_yaml::to_value(&rules.restrictions.lifted)?;
                 }
+                if let Some(former) = carry_former_reserves(&mut rules, old) {
+                    yaml["spec"]["reserve"]["formerAddresses"] = serde_yaml::to_value(former)?;
+                }
                 let is_later = |signed: &SignedPolicy| {
                     old.is_none_or(|old| old.binding().serial < signed.binding().serial)
                 };
@@ -137,6 +140,7 @@ impl Sign {
             }
             Document::Rules(mut rules) => {
                 carry_lifted(&mut rules, old);
+                carry_former_reserves(&mut rules, old);
                 let (new, file) =
                     (self.draft(&rules, old)?, out(self.policy.with_file_name(SIGNED_POLICY_FILE)));
                 if !file.exists() {
@@ -234,6 +238,16 @@ fn carry_lifted(rules: &mut PolicyFile, old: Option<&SignedPolicy>) -> bool {
     missing.retain(|stop| !rules.restrictions.lifted.contains(stop));
     rules.restrictions.lifted.extend(&missing);
     !missing.is_empty()
+}
+
+/// Adds the reserves that the old policy knows, so that none of them is paid again. Returns the list if it has changed.
+fn carry_former_reserves(rules: &mut PolicyFile, old: Option<&SignedPolicy>) -> Option<Vec<String>> {
+    let (new, old) = (rules.restrictions.reserve.as_mut()?, old?);
+    let SharedSettings { network, address, .. } = &old.binding().settings;
+    let previous = old.rules(Path::new("")).ok()?.restrictions.reserve?;
+    let missing = igra_config::reserve::missing_former_addresses(new, &previous, *network, address);
+    new.former_addresses.extend_from_slice(&missing);
+    (!missing.is_empty()).then(|| new.former_addresses.clone())
 }
 
 /// Whether two policies differ only in their serials and signatures.

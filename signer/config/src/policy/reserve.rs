@@ -1,5 +1,7 @@
 //! Checks the `reserve` block of a policy, and converts between the block and the reserve's descriptor.
 
+use std::collections::BTreeSet;
+
 use igra_group::{
     Approver, ApproverScheme, Kas, MemberKey, Network, Period, ReserveRecovery, ReserveRule, SOMPI_PER_KAS,
     SignatureScheme, Sompi,
@@ -56,6 +58,24 @@ pub fn rule(reserve: &Reserve, marks: [Sompi; 3]) -> Result<ReserveRule, Problem
     }
     check_marks(&rule)?;
     Ok(rule)
+}
+
+/// The addresses of the old block's present and former reserves that the new block does not know. The oldest are left
+/// out if `formerAddresses` has no room for them.
+pub fn missing_former_addresses(
+    new: &ReserveRule,
+    old: &ReserveRule,
+    network: Network,
+    group_address: &str,
+) -> Vec<String> {
+    let all = |rule: &ReserveRule| {
+        let cold = descriptor(rule, network, group_address).ok().map(|reserve| reserve.cold_address());
+        Vec::from_iter(rule.former_addresses.iter().cloned().chain(cold).chain([rule.address.clone()]))
+    };
+    let (mut known, mut missing) = (BTreeSet::from_iter(all(new)), all(old));
+    missing.retain(|address| known.insert(address.clone()));
+    let room = MAX_FORMER_ADDRESSES.saturating_sub(new.former_addresses.len());
+    missing.split_off(missing.len().saturating_sub(room))
 }
 
 impl PolicyFile {

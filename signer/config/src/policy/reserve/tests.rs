@@ -16,6 +16,32 @@ fn the_descriptor_comes_back_from_the_file_of_a_policy() {
 }
 
 #[test]
+fn a_second_of_a_policy_is_ten_daa_scores_for_ever() {
+    assert_eq!((block().window.seconds(), frozen().parameters().window_daa), (4, 40));
+    assert_eq!(block().recovery.unwrap().after.seconds(), 13);
+}
+
+#[test]
+fn former_addresses_are_carried_as_far_as_they_fit_and_never_name_the_present_reserve() {
+    let mut parameters = frozen().parameters().clone();
+    parameters.window_daa = 50;
+    let other = Reserve::new(parameters).unwrap();
+    let mut next = rule(&other, marks()).unwrap();
+    let missing = |new: &ReserveRule, old: &ReserveRule| {
+        missing_former_addresses(new, old, Network::Simnet, &frozen().group_address())
+    };
+
+    next.former_addresses = missing(&next, &block());
+
+    assert_eq!(next.former_addresses, [frozen().cold_address(), frozen().address()]);
+    assert!(missing(&next, &block()).is_empty() && missing(&block(), &block()).is_empty());
+    assert_eq!(missing(&rule(&other, marks()).unwrap(), &next), next.former_addresses);
+    assert_eq!(missing(&block(), &next), [other.cold_address(), other.address()]);
+    next.former_addresses = (1..MAX_FORMER_ADDRESSES).map(|at| at.to_string()).collect();
+    assert_eq!(missing(&next, &block()), [frozen().address()]);
+}
+
+#[test]
 fn a_block_and_a_descriptor_have_the_same_defaults() {
     let Parameters { network, group, owners, threshold, refill_key, .. } = frozen().parameters().clone();
     let plain = Reserve::new(Parameters::new(network, group, owners, threshold, refill_key)).unwrap();
