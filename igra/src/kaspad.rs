@@ -11,8 +11,8 @@ use igra_tx::{Coin, FeeRate, MINIMUM_SOMPI_PER_GRAM, Script};
 use kaspa_consensus_core::{Hash, tx::Transaction};
 use kaspa_grpc_client::GrpcClient;
 use kaspa_rpc_core::{
-    GetVirtualChainFromBlockResponse, RpcAddress, RpcBlock, RpcResult, RpcTransaction, api::rpc::RpcApi,
-    notify::mode::NotificationMode,
+    GetVirtualChainFromBlockResponse, RpcAddress, RpcBlock, RpcHeader, RpcResult, RpcTransaction,
+    api::rpc::RpcApi, notify::mode::NotificationMode,
 };
 use tokio::{sync::Mutex, time::timeout};
 
@@ -177,6 +177,14 @@ impl Kaspad {
                 .selected_parent_hash;
         }
         Ok(hash)
+    }
+
+    /// The headers of the pruning point and of the last chain block.
+    pub async fn pruning_window(&self) -> Result<[RpcHeader; 2]> {
+        let dag = self.call("read the last block", self.client.get_block_dag_info()).await?;
+        let first = self.call("read a block", self.client.get_block(dag.pruning_point_hash, false)).await?;
+        let last = self.call("read a block", self.client.get_block(dag.sink, false)).await?;
+        Ok([first.header, last.header])
     }
 
     /// The blocks that have left and joined the chain since a block, without the last `lag` ones.

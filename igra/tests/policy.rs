@@ -3,8 +3,10 @@
 use std::{fs, path::Path, process::Command};
 
 use igra_config::{Binding, GroupConfig, SignedPolicy};
-use igra_group::Network;
+use igra_group::{Network, SOMPI_PER_KAS, Sompi};
 use igra_keys::{ApproverKey, Secret};
+use igra_scripts::reserve::Reserve;
+use igra_tx::Script;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
@@ -230,6 +232,37 @@ fn owners_hear_when_nobody_could_resume_without_exec() {
         let arguments = format!("policy.yaml --old last.yaml --out {}.yaml", names.len());
         let (_, shown) = sign(&folder, &arguments, "anna").unwrap();
         assert_eq!(shown.contains("only a person who may exec"), warns, "{shown}");
+    }
+}
+
+#[test]
+fn a_replaced_reserve_becomes_a_former_one_and_no_signature_is_lost() {
+    let folder = with_last_policy();
+    let group = dated(&folder, "last.yaml", 1).binding().settings.address.clone();
+    let frozen = Reserve::parse(include_bytes!("../../releases/reserve-1.json")).unwrap();
+    let [old, new] = [40, 50].map(|window_daa| {
+        let mut parameters = frozen.parameters().clone();
+        parameters.group = Script::of_address(Network::Simnet, &group).unwrap();
+        parameters.window_daa = window_daa;
+        Reserve::new(parameters).unwrap()
+    });
+    let marks = [1, 2, 5].map(|kas| Sompi(kas * SOMPI_PER_KAS));
+    let block = |it: &Reserve| format!("reserve: {}", json!(igra_config::reserve::rule(it, marks).unwrap()));
+    write(&folder, "policy.yaml", &format!("restrictions: {{{}}}", block(&old)));
+    sign(&folder, &format!("{FIRST} --out old.yaml"), "anna").unwrap();
+    write(&folder, "old.yaml", &dated(&folder, "old.yaml", 2).to_yaml());
+    ["anna", "bo"].into_iter().for_each(|owner| drop(sign(&folder, "old.yaml", owner).unwrap()));
+    write(&folder, "policy.yaml", &format!("restrictions: {{{}}}", block(&new)));
+    write(&folder, "resource.yaml", &resource(&block(&new)));
+
+    for (first, second) in [("policy.yaml", "signed-policy.yaml"), ("resource.yaml", "resource.yaml")] {
+        sign(&folder, &format!("{first} --old old.yaml"), "anna").unwrap();
+        let (report, shown) = sign(&folder, second, "bo").unwrap();
+
+        assert_eq!(report["lacks"], 0);
+        for address in [old.address(), old.cold_address()] {
+            assert!(shown.contains(&format!("{address} is never paid")), "{shown}");
+        }
     }
 }
 

@@ -89,6 +89,7 @@ mod tests {
         for (spent, outputs, expected) in [
             (&own, vec![&own, &group], Some(Refill(Sompi(2)))),
             (&own, vec![&cold], Some(Lock)),
+            (&own, vec![&group, &own], Some(Take)),
             (&own, vec![&own, &other], Some(Take)),
             (&own, vec![&own, &group, &other], Some(Take)),
             (&cold, vec![&cold], Some(Take)),

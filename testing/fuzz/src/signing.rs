@@ -15,13 +15,14 @@ use super::bounds::Target;
 
 pub const TARGETS: [Target; 1] = [("signing_file", signing_file)];
 
-/// Everything that the signatures of a transaction cover: its UTXOs, their timelock, and its output.
-type Terms = (Vec<(Outpoint, Sompi, Script)>, Option<u64>, Script, Sompi);
+/// Everything that the signatures of a transaction cover: its UTXOs, their timelock, and its outputs.
+type Terms = (Vec<(Outpoint, Sompi, Script)>, Option<u64>, Script, Sompi, Option<Sompi>);
 
 static SIGNED: LazyLock<Vec<Terms>> = LazyLock::new(|| {
-    let files: [&[u8]; 3] = [
+    let files: [&[u8]; 4] = [
         include_bytes!("../corpus/signing_file/rescue"),
         include_bytes!("../corpus/signing_file/take"),
+        include_bytes!("../corpus/signing_file/part"),
         include_bytes!("../corpus/signing_file/recovery"),
     ];
     let files = files.map(|bytes| SigningFile::parse(bytes).expect("the corpus has signing files"));
@@ -69,5 +70,11 @@ fn parse_with_any_fingerprint(bytes: &[u8]) -> Option<SigningFile> {
 
 fn terms(spend: &Spend) -> Terms {
     let inputs = spend.inputs.iter().map(|input| (input.outpoint, input.amount, input.script()));
-    (inputs.collect(), spend.timelock.map(|timelock| timelock.after_daa), spend.to.clone(), spend.amount)
+    (
+        inputs.collect(),
+        spend.timelock.map(|timelock| timelock.after_daa),
+        spend.to.clone(),
+        spend.amount,
+        spend.remainder,
+    )
 }
