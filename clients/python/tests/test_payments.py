@@ -2,7 +2,7 @@
 
 from fakes import GROUP, SHORT, GroupTest, Json, Member, Response, error
 
-from igra_client import Client, IgraError, OutcomeUnknown, Refused, Unavailable, Voided
+from igra_client import Client, IgraError, OutcomeUnknown, Refused, Unavailable, Voided, replacement_id
 from igra_client._signing import event_key
 
 PAY, CANCEL = "/v1/events", "/v1/commands"
@@ -31,6 +31,26 @@ class PaymentTest(GroupTest):
 
             self.assertEqual((receipt.event, self.alpha.got(PAY)), (EVENT, self.beta.got(PAY)))
         self.assertEqual(self.beta.got(PAY)[0]["amountSompi"], "18446744073709551615")
+
+    def test_a_replacement_has_the_id_that_igra_pay_gives_it(self) -> None:
+        self.assertEqual(replacement_id("x" * 119), "x" * 119 + "-replaced")
+        hashed = "9d79fe227e5da02ec3e3c1b14c8e1e4875431059973f01238e6ad214c0505d2e-replaced"
+        self.assertEqual(replacement_id("x" * 120), hashed)
+
+    def test_a_request_is_replaced_only_once_enough_members_show_it_as_void(self) -> None:
+        self.everywhere(PAY, view("verified"))
+        for others, code in ((UNKNOWN, "not_void"), (view("expired"), "not_void"), (view("paid"), "already_paid")):
+            self.everywhere(LOOKUP, others)
+            self.alpha.on(LOOKUP, view("void", "void"))
+            with self.assertRaises(Refused) as raised:
+                self.client().replace("rent", GROUP.address, 1)
+            self.assertEqual(raised.exception.code, code)
+        self.beta.on(LOOKUP, view("void", "void"))
+
+        for _ in range(2):
+            self.client([*self.urls[:2], self.down]).replace("rent", GROUP.address, 1)
+
+        self.assertEqual([it["id"] for member in self.members for it in member.got(PAY)], ["rent-replaced"] * 2)
 
     def test_a_member_that_hangs_is_left_for_the_next(self) -> None:
         self.beta.on(PAY, view("verified"))

@@ -3,7 +3,7 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
 
-import { OutcomeUnknown, Unavailable, Voided } from "../src/index.js";
+import { OutcomeUnknown, Unavailable, Voided, replacementId } from "../src/index.js";
 import { type Challenge, eventKey } from "../src/signing.js";
 import { GROUP, Member, Response, SHORT, error, startGroup } from "./fakes.js";
 
@@ -28,6 +28,28 @@ test("the same request goes to the next member after any fault", async (t) => {
     assert.deepEqual([receipt.event, alpha.got(PAY)], [EVENT, beta.got(PAY)]);
   }
   assert.equal(beta.got(PAY)[0]?.amountSompi, "18446744073709551615");
+});
+
+test("a replacement has the id that igra pay gives it", () => {
+  assert.equal(replacementId("x".repeat(119)), `${"x".repeat(119)}-replaced`);
+  assert.equal(replacementId("x".repeat(120)), "9d79fe227e5da02ec3e3c1b14c8e1e4875431059973f01238e6ad214c0505d2e-replaced");
+});
+
+test("a request is replaced only once enough members show it as void", async (t) => {
+  const { members, alpha, beta, urls, down, client, everywhere } = await startGroup(t);
+  everywhere(PAY, view("verified"));
+  for (const [others, code] of [[UNKNOWN, "not_void"], [view("expired"), "not_void"], [view("paid"), "already_paid"]] as const) {
+    everywhere(LOOKUP, others);
+    alpha.on(LOOKUP, view("void", "void"));
+    await assert.rejects(client().replace(RENT), { name: "Refused", code });
+  }
+  beta.on(LOOKUP, view("void", "void"));
+
+  await client(urls.with(2, down)).replace(RENT);
+  await client(urls.with(2, down)).replace(RENT);
+
+  const ids = members.flatMap((member) => member.got(PAY)).map((it) => it.id);
+  assert.deepEqual(ids, ["rent-replaced", "rent-replaced"]);
 });
 
 test("a member that hangs is left for the next", async (t) => {

@@ -308,6 +308,19 @@ mod tests {
     }
 
     #[test]
+    fn a_request_that_will_not_be_paid_advises_its_one_replacement_whatever_the_signer_says() {
+        let explanation = json!({"reason": "void", "text": "send a request with a new id"});
+        let event = json!({"event": "ee".repeat(32), "state": VOID, "explanation": explanation});
+        let void = Heard::Known(serde_json::from_value(event).unwrap());
+        for heard in [void, never(), Heard::Conflict("e".to_owned())] {
+            let status = status(&after(Value::Null, "too_few_approvals"), heard, Timestamp::UNIX_EPOCH);
+
+            let message = &status.conditions[0].message;
+            assert!(message.contains("igra pay --replaces") && !message.contains("new id"), "{message}");
+        }
+    }
+
+    #[test]
     fn a_void_on_its_way_does_not_look_like_a_payment() {
         let event = json!({"event": "ee".repeat(32), "state": "accepted", "kind": "void"});
         let heard = Heard::Known(serde_json::from_value(event).unwrap());

@@ -178,7 +178,7 @@ async fn guarded_world() -> World {
 }
 
 /// Saves a list, in which `@` stands for the recipient, and pays it.
-async fn pay_list(world: &World, file: &str, text: &str, flags: &str) -> Result<Value, String> {
+pub async fn pay_list(world: &World, file: &str, text: &str, flags: &str) -> Result<Value, String> {
     fs::write(world.fleet.folder().join(file), text.replace('@', world.recipient())).unwrap();
     pay(world, &format!("--file {file} --yes {flags}")).await
 }

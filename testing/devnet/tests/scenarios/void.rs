@@ -4,7 +4,7 @@ use igra_devnet::{Seen, http_client};
 use serde_json::json;
 
 use crate::{
-    lists::{pay, received},
+    lists::{pay, pay_list, received},
     world::{AMOUNT, FUNDS, Plan, World, transaction},
 };
 
@@ -78,7 +78,7 @@ async fn a_cancelled_id_that_no_member_knew_is_void_also_for_members_with_new_di
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_replacement_is_paid_once_and_only_after_the_void() {
-    let world = World::start(Plan::default()).await;
+    let mut world = World::start(Plan::default()).await;
     world.node.leave_transactions_out(true);
     assert_eq!(world.post("one", 0).await["final"], false);
     let payment = transaction(&world.until("one", 0, |view| view["state"] == "submitted").await);
@@ -92,10 +92,15 @@ async fn a_replacement_is_paid_once_and_only_after_the_void() {
 
     assert_eq!(replaced.unwrap()["id"], "one-replaced");
     assert_eq!(pay(&world, "@ 7 --replaces one").await.unwrap()["paidEarlier"], true);
-    assert!(pay(&world, "@ 8 --replaces one").await.unwrap_err().contains("another payment"));
+    let second = pay(&world, "@ 8 --replaces one").await.unwrap_err();
+    assert!(second.contains("another payment") && !second.contains("new id"), "{second}");
     assert!(pay(&world, "@ 7 --replaces one --id two").await.unwrap_err().contains("cannot be used with"));
     assert!(pay(&world, "@ 9 --replaces one-replaced").await.unwrap_err().contains("so it is not replaced"));
+    let early = pay_list(&world, "early.csv", "id,address,amount\none-replaced-replaced,@,9\n", "").await;
+    assert!(early.unwrap_err().contains("one-replaced, which is not void"));
     assert_eq!(received(&world).await, ["7"]);
+    follow_the_advice_with_a_member_down(&mut world).await;
+    assert_eq!(received(&world).await, ["3", "7"]);
     world.stop().await;
 }
 
@@ -120,6 +125,49 @@ async fn a_request_that_expired_before_a_recovery_is_replaced_but_not_on_the_wor
     assert_eq!(replaced.unwrap()["id"], "old-replaced");
     assert_eq!(received(&world).await, ["7"]);
     world.stop().await;
+}
+
+/// The request `two` and its first replacement are void, and the second replacement pays 3 KAS.
+async fn follow_the_advice_with_a_member_down(world: &mut World) {
+    let ids = ["two", "two-replaced"];
+    for signer in &world.fleet.signers {
+        for id in ids {
+            signer.command(&["forbid", "--reason", "a mistake", &World::key(id)]).await.unwrap();
+        }
+    }
+    for signer in [1, 2] {
+        for id in ids {
+            world.until(id, signer, |view| view["state"] == "void").await;
+        }
+    }
+    for told in told_of_two(world).await {
+        assert!(
+            told.contains("--replaces two-replaced --source devnet") && !told.contains("new id"),
+            "{told}"
+        );
+    }
+
+    pay(world, "@ 3 --replaces two-replaced").await.unwrap();
+    world.paid_at("two-replaced-replaced", 1).await;
+    world.fleet.signers[0].kill().await.unwrap();
+
+    for told in told_of_two(world).await {
+        assert!(told.contains("replacement two-replaced-replaced was paid"), "{told}");
+        assert!(!told.contains("new id") && !told.contains("--replaces"), "{told}");
+    }
+    let renamed = pay_list(world, "two.csv", "id,address,amount\nagain,@,3\n", "").await.unwrap_err();
+    assert!(renamed.contains("repeats the payment two"), "{renamed}");
+}
+
+async fn told_of_two(world: &World) -> [String; 5] {
+    let urls = String::from_iter(world.fleet.signers.iter().map(|it| format!(" --url {}", it.api.url())));
+    [
+        world.shell(&format!("igra why two{urls}")).await,
+        pay(world, "@ 3 --id two").await.unwrap_err(),
+        pay(world, "@ 3 --replaces two").await.unwrap_err(),
+        pay_list(world, "two.csv", "id,address,amount\ntwo,@,3\n", "").await.unwrap_err(),
+        world.shell("cat two.results.csv").await,
+    ]
 }
 
 /// Waits until a void has taken the payment's place in the mempool.

@@ -52,6 +52,8 @@ await assert.rejects(connect({ ca: undefined, timeoutMs: 1_000 }).pay(elsewhere)
 
 // The group does not have this much.
 await client.pay(stuck);
+await assert.rejects(client.replace(stuck), { name: "Refused", code: "not_void" });
+await assert.rejects(client.replace(paid), { name: "Refused" });
 await assert.rejects(client.waitUntilSettled(stuck.id, { timeoutMs: 1_000 }), OutcomeUnknown);
 await client.cancel(stuck.id, "a mistake");
 await client.cancel(stuck.id, "a mistake");

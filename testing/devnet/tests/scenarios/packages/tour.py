@@ -70,6 +70,8 @@ assert failure(lambda: connect(ENV["TOKEN"], None, 1).pay(DENIED, elsewhere, AMO
 
 # The group does not have this much.
 client.pay(STUCK, RECIPIENT, 100 * AMOUNT)
+assert failure(lambda: client.replace(STUCK, RECIPIENT, AMOUNT)) == ("Refused", "not_void")
+assert failure(lambda: client.replace(PAID, RECIPIENT, AMOUNT))[0] == "Refused"
 assert failure(lambda: client.wait_until_settled(STUCK, timeout=1))[0] == "OutcomeUnknown"
 for _ in range(2):
     client.cancel(STUCK, "a mistake")
