@@ -8,6 +8,7 @@ pub mod lookup;
 pub mod manifest;
 pub mod payer;
 pub mod refills;
+pub mod replacements;
 pub mod request;
 pub mod rules;
 

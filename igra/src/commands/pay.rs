@@ -17,8 +17,9 @@ use crate::{
     connect::is_refusal,
     payments::{
         Likeness, Payer, PayerFlags, SAME_ID, fees,
-        follow::{self, send},
+        follow::{self, Voided, send},
         is_done, known_ids, lists, manifest,
+        replacements::{Replacement, id_after},
         request::Source,
     },
     terminal::{Output, Progress},
@@ -126,13 +127,19 @@ impl Pay {
         let is_other =
             |event: &EventAnswer| Likeness::of(event, &request, payer.wallet.network) == Likeness::Other;
         let is_taken = known.iter().any(is_other);
-        if let Some(old) = self.replaces.as_deref().filter(|_| !is_taken) {
+        if let Some(old) = &self.replaces {
+            if is_taken {
+                bail!("another payment has already replaced {old}. {}", advice(&mut payer, old).await);
+            }
             replace::void(&mut payer, &self.from.target, old, timeout).await?;
         }
         if known.iter().any(|event| is_done(event.state)) {
             let event = known_ids::confirmed(&payer, &request, known)?;
             progress.warn(format!("{id} was paid earlier, so nothing is paid now"));
             return self.show(&fees::complete(&mut payer.signers, event).await, id, true);
+        }
+        if is_taken && known.iter().any(|event| event.state == SessionState::Void) {
+            bail!(Voided(advice(&mut payer, id).await));
         }
         ensure!(!is_taken, "the group has another payment with the id {id}.\n{SAME_ID}");
         if signed.approvals.len() < payer.source.needed {
@@ -143,11 +150,16 @@ impl Pay {
         if paid_earlier {
             self.refuse_unnamed_repeat(id, std::slice::from_ref(&event))?;
             progress.warn(format!("{id} was paid earlier, so nothing is paid now"));
-        } else {
+        } else if event.state != SessionState::Void {
             progress.done(format!("requested {} with the id {id}", request.amount));
+        } else if timeout.is_zero() {
+            progress.warn(Voided(advice(&mut payer, id).await).to_string());
         }
         if !timeout.is_zero() {
-            event = follow::until_settled(&mut payer.signers, event.event, timeout, &progress).await?;
+            event = match follow::until_settled(&mut payer.signers, event.event, timeout, &progress).await {
+                Err(error) if error.is::<Voided>() => bail!(Voided(advice(&mut payer, id).await)),
+                settled => settled?,
+            };
             event = known_ids::confirm(&mut payer, &request, event).await?;
             event = fees::complete(&mut payer.signers, event).await;
         }
@@ -167,8 +179,8 @@ impl Pay {
             None => "was requested earlier, and may still be paid".to_owned(),
         };
         bail!(
-            "nothing is paid now: an identical payment {fate}.\nTo pay again, give this payment its own \
-             id with --id ID. To track the earlier payment, pass --id {id}"
+            "nothing is paid now: an identical payment {fate}.\nTo track it, pass --id {id}. For a \
+             different invoice, pass that invoice's number as --id: each id is paid once"
         )
     }
 
@@ -187,7 +199,7 @@ impl Pay {
         };
         let recipient = list::address(named.unwrap_or(recipient), payer.wallet.network)
             .map_err(|why| anyhow!("{why}{hint}"))?;
-        let named = self.id.clone().or_else(|| self.replaces.as_deref().map(replace::id_after));
+        let named = self.id.clone().or_else(|| self.replaces.as_deref().map(id_after));
         let id = named.unwrap_or_else(|| id_of(&recipient, amount, &self.memo));
         Ok(Request {
             source: payer.source.name.clone(),
@@ -240,6 +252,11 @@ impl Pay {
         }
         Ok(())
     }
+}
+
+/// What is left to do about a void request.
+async fn advice(payer: &mut Payer, void: &str) -> String {
+    Replacement::of(&payer.source.name, void).find(payer.wallet.network, &mut payer.signers).await.advice()
 }
 
 /// Somebody else has to sign too, so the request goes into a file.

@@ -25,7 +25,10 @@ pub struct Why {
 impl Why {
     pub async fn run(self) -> Result<()> {
         let mut members = self.target.readers(&[]).await?;
-        self.which.find(members.wallet.network, &mut members.signers).await?.print(self.output);
+        let (network, signers) = (members.wallet.network, &mut members.signers);
+        let mut payment = self.which.find(network, signers).await?;
+        payment.find_replacement(&self.which.payment, network, signers).await;
+        payment.print(self.output);
         Ok(())
     }
 }

@@ -18,7 +18,17 @@ use crate::{
 
 pub const SAME_ID: &str = "A payment that is not void may still be paid. Repeat it only with the same id.";
 
+pub const OTHER_ID: &str = "Another id would be paid in addition, so use one only for a different invoice";
+/// The advice for a void request whose id is not at hand.
+pub const REPLACE: &str =
+    "If the payment is still due, use `igra pay --replaces ID`, which pays it only once";
+
 const EVERY: Duration = Duration::from_millis(500);
+
+/// The error for a request that is void. It omits the member's explanation, because older signers advise any new id.
+#[derive(Debug, thiserror::Error)]
+#[error("the request is void, so it will never be paid. {0}")]
+pub struct Voided(pub String);
 
 /// How a member's event compares with a request of the same id. A later variant outweighs an earlier one.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -74,13 +84,13 @@ impl Likeness {
     pub fn doubt(self, id: &str, transaction: &str) -> Option<String> {
         let doubt = match self {
             Self::Same | Self::SameMoney => return None,
-            Self::Other => "a member has another payment with this id. A new payment needs a new id",
+            Self::Other => "a member has another payment with this id",
             Self::Unknown => {
                 "its amount and address are not known to any queried member. Look up the transaction on the \
-                 chain, and use a new id only if it made a different payment"
+                 chain"
             }
         };
-        Some(format!("the id {id} was paid by the transaction {transaction}, but {doubt}"))
+        Some(format!("the id {id} was paid by the transaction {transaction}, but {doubt}. {OTHER_ID}"))
     }
 }
 
@@ -137,7 +147,7 @@ pub async fn until_settled(
         let why = match first_answer(signers, routes::EVENT.of(key), &()).await {
             Ok(event) if is_done(event.state) => return Ok(event),
             Ok(event) if event.state == SessionState::Void => {
-                bail!("the request is void, so it will never be paid: {}", event.why())
+                bail!(Voided(REPLACE.to_owned()))
             }
             Ok(event) => event.why().to_owned(),
             Err(error) => format!("{error:#}"),

@@ -6,7 +6,7 @@ use igra_api::EventAnswer;
 use igra_events::{Request, event_key};
 
 use crate::payments::{
-    follow::{Likeness, is_done, transaction_of, view_of},
+    follow::{Likeness, OTHER_ID, REPLACE, is_done, transaction_of, view_of},
     payer::Payer,
 };
 
@@ -15,16 +15,14 @@ pub fn under_former_source(id: &str, source: &str, event: &EventAnswer) -> Strin
     let gone = format!("the source {source} (removed from the policy)");
     match event.transaction.as_ref().filter(|_| is_done(event.state)) {
         Some(transaction) => {
-            format!(
-                "the id {id} was paid under {gone}, by the transaction {transaction}. A new payment needs a new id"
-            )
+            format!("the id {id} was paid under {gone}, by the transaction {transaction}. {OTHER_ID}")
         }
         None if event.state == igra_core::SessionState::Void => {
-            format!("the id {id} is void under {gone}. Use a new id")
+            format!("the id {id} is void under {gone}: remove the line. {REPLACE}")
         }
         None => format!(
             "the id {id} was sent under {gone}, and has not been paid so far. To continue, restore the \
-             source's old name. A new id is safe only when the request with the event key {} is void",
+             source's old name. The request has the event key {}",
             event.event
         ),
     }

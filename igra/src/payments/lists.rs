@@ -13,6 +13,7 @@ mod released;
 mod repeats;
 mod report;
 mod results;
+mod voids;
 mod workbook;
 
 use std::{
@@ -114,6 +115,7 @@ pub async fn pay(
     // The report says what is still under way when the time is over.
     let _ = tokio::time::timeout(timeout, follow(&mut payer, &mut payments)).await;
     known::confirm(&mut payments, &mut payer).await;
+    voids::explain(&mut payments, &mut payer).await;
     known::complete_fees(&mut payments, &mut payer.signers).await;
     results.write(&payments)?;
     let report = Report::of(&payments);
@@ -122,8 +124,10 @@ pub async fn pay(
         return Ok(());
     }
     payer.check_not_moved().await?;
-    let open =
-        payments.iter().filter(|payment| !payment.is_settled()).min_by_key(|payment| payment.is_under_way());
+    let open = payments
+        .iter()
+        .filter(|payment| !payment.is_settled())
+        .min_by_key(|payment| (payment.is_replaced, payment.is_under_way()));
     let why = why(&mut payer, open.expect("a list that failed has a line that is not settled")).await;
     bail!("not all payments are settled. {SAME_ID}\n{why}")
 }
@@ -144,6 +148,8 @@ async fn check_and_show(
     known::find(payments, payer, &former_sources).await?;
     if !options.allow_repeats {
         lines::refuse(repeats::in_results(payments, &results.left))?;
+        lines::refuse(voids::replaced_twice(payments, &results.left, payer).await)?;
+        lines::refuse(voids::replaced_early(payments, payer).await)?;
         lines::refuse(repeats::damaged(payments))?;
         lines::refuse(repeats::in_group(payments, payer).await?)?;
         lines::refuse(repeats::vanished(payments))?;
@@ -241,7 +247,7 @@ async fn follow(payer: &mut Payer, payments: &mut [Payment]) {
 
 /// Says why a line is not settled.
 async fn why(payer: &mut Payer, payment: &Payment) -> String {
-    let why = match payment.doubt().or_else(|| payment.refused.clone().filter(|_| payment.state.is_none())) {
+    let why = match payment.doubt().or_else(|| payment.refused.clone().filter(|_| !payment.is_under_way())) {
         Some(why) => why,
         None => first_answer(&mut payer.signers, routes::EVENT.of(payment.key), &())
             .await

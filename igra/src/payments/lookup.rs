@@ -7,6 +7,7 @@ use clap::Args;
 use futures::future::join_all;
 use igra_api::{EventAnswer, routes};
 use igra_config::text::visible;
+use igra_core::SessionState;
 use igra_events::event_key;
 use igra_group::Network;
 use igra_tx::EventKey;
@@ -14,7 +15,10 @@ use serde_json::{Value, json};
 
 use crate::{
     connect::Signer,
-    payments::follow::{event_json, summary, view_of},
+    payments::{
+        follow::{REPLACE, event_json, summary, view_of},
+        replacements::Replacement,
+    },
     terminal::{Output, Progress, in_words},
 };
 
@@ -43,6 +47,8 @@ pub struct Payment {
     source: Option<String>,
     /// Each member's answer. `None` if it does not know the payment.
     answers: Vec<(String, Result<Option<EventAnswer>>)>,
+    /// Only for a void request whose source and id are known.
+    replacement: Option<Replacement>,
 }
 
 impl Which {
@@ -142,7 +148,27 @@ impl Payment {
     pub async fn ask(key: EventKey, source: Option<String>, signers: &mut [Signer]) -> Self {
         let answers =
             signers.iter_mut().map(async |signer| (signer.member.clone(), view_of(signer, key).await));
-        Self { key, source, answers: join_all(answers).await }
+        Self { key, source, answers: join_all(answers).await, replacement: None }
+    }
+
+    /// Looks for the replacement of a void request. `given` is the id or the key by which the request was found.
+    pub async fn find_replacement(&mut self, given: &str, network: Network, signers: &mut [Signer]) {
+        if !self.is_void() {
+            return;
+        }
+        let mut sources = known_sources(signers).await.unwrap_or_default();
+        sources.extend(self.source.clone());
+        let search = self.events().filter_map(|event| event.id.as_deref()).chain([given]).find_map(|id| {
+            let source = sources.iter().find(|source| event_key(network, source, id) == self.key)?;
+            Some(Replacement::of(source, id))
+        });
+        if let Some(search) = search {
+            self.replacement = Some(search.find(network, signers).await);
+        }
+    }
+
+    fn is_void(&self) -> bool {
+        self.events().any(|event| event.state == SessionState::Void)
     }
 
     /// The views of the members that know it.
@@ -163,11 +189,20 @@ impl Payment {
         }
         for (member, answer) in &self.answers {
             let text = match answer {
+                // A member's own advice ignores the replacement.
+                Ok(Some(event)) if event.state == SessionState::Void => {
+                    "void. The request can never be paid.".to_owned()
+                }
                 Ok(Some(event)) => format!("{}. {}", event.state_name(), event.why()),
                 Ok(None) => "does not know this payment".to_owned(),
                 Err(error) => in_words(error),
             };
             println!("\n{member}: {}", visible(&text));
+        }
+        match &self.replacement {
+            Some(replacement) => println!("\n{}", replacement.advice()),
+            None if self.is_void() => println!("\n{REPLACE}. A bridge message cannot be replaced."),
+            None => {}
         }
     }
 
@@ -176,7 +211,10 @@ impl Payment {
             Ok(event) => json!({"member": member, "event": event.as_ref().map(event_json)}),
             Err(error) => json!({"member": member, "error": in_words(error)}),
         };
-        json!({"event": self.key, "source": self.source, "members": Vec::from_iter(self.answers.iter().map(answer))})
+        json!({
+            "event": self.key, "source": self.source, "members": Vec::from_iter(self.answers.iter().map(answer)),
+            "replacement": self.replacement.as_ref().map(Replacement::as_json),
+        })
     }
 }
 

@@ -5,19 +5,17 @@ use std::time::Duration;
 use anyhow::{Context, Result, bail, ensure};
 use igra_api::{ErrorCode, EventAnswer};
 use igra_core::{DenialCode, SessionState};
-use igra_events::{command::Command, event_key, limits::ID_BYTES};
+use igra_events::{command::Command, event_key};
 
 use crate::{
     connect::{Failures, Signer, Target, admin_commands, is_refusal},
-    payments::{Payer, is_done, known_ids, known_sources, transaction_of},
+    payments::{
+        Payer, is_done, known_ids, known_sources,
+        replacements::{id_after, ids_before},
+        transaction_of,
+    },
     terminal::{Progress, in_words},
 };
-
-/// The id of a replacement. It depends on the old id alone, so a request is replaced only once.
-pub fn id_after(old: &str) -> String {
-    let readable = format!("{old}-replaced");
-    if readable.len() <= ID_BYTES { readable } else { format!("{}-replaced", blake3::hash(old.as_bytes())) }
-}
 
 /// Returns when the old request can never be paid.
 pub async fn void(payer: &mut Payer, target: &Target, old: &str, timeout: Duration) -> Result<()> {
@@ -48,6 +46,14 @@ pub async fn void(payer: &mut Payer, target: &Target, old: &str, timeout: Durati
         "{needed} members must show that {old} is void, because a single member could be dishonest: pass \
          a --url for at least that many members"
     );
+    // The id of a replacement can be voided while its original is still open.
+    for original in ids_before(old) {
+        let events = known_ids::ask_all(payer, &source, original).await?;
+        ensure!(
+            events.is_empty() || is_void(original, &events, needed)?,
+            "{old} replaces {original}, which too few members show as void: pass that id to --replaces"
+        );
+    }
     // An expired request needs the cancel too: a member that has only a record of it starts no void.
     if !is_void(old, &events, needed)? {
         let (cancelled, failures) = cancel(payer, target, old, &progress).await?;
@@ -123,13 +129,6 @@ mod tests {
         let event =
             |state| serde_json::from_value(json!({"event": "11".repeat(32), "state": state})).unwrap();
         is_void("old", &Vec::from_iter(states.iter().map(event)), 2)
-    }
-
-    #[test]
-    fn a_long_id_gets_a_replacement_of_its_own_that_fits() {
-        let [first, second] = ["a", "b"].map(|end| id_after(&format!("{}{end}", "x".repeat(ID_BYTES - 1))));
-
-        assert!(first != second && first.len() <= ID_BYTES, "{first}");
     }
 
     #[test]

@@ -13,7 +13,12 @@ use super::{
 };
 use crate::{
     connect::Signer,
-    payments::{fees, follow::Likeness, known_ids, payer::Payer},
+    payments::{
+        fees,
+        follow::{Likeness, OTHER_ID},
+        known_ids,
+        payer::Payer,
+    },
     terminal::Progress,
 };
 
@@ -38,10 +43,7 @@ pub async fn find(
             problems.push((line, format!("the group has another payment with the id {id}")));
         } else if payment.recorded == Recorded::OtherPayment && payment.likeness != Likeness::Same {
             // Only the group can show that a spreadsheet has changed the results, and not the user the list.
-            problems.push((
-                line,
-                format!("another payment with the id {id} was paid. A new payment needs a new id"),
-            ));
+            problems.push((line, format!("another payment with the id {id} was paid. {OTHER_ID}")));
         }
     }
     lines::refuse(problems)

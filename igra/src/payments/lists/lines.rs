@@ -45,7 +45,9 @@ pub struct Payment {
     /// Whether it was settled before this run.
     pub paid_earlier: bool,
     pub recorded: Recorded,
-    /// Why a member did not take it, or the rule that holds it.
+    /// Whether it is void, and another request has taken its place.
+    pub is_replaced: bool,
+    /// Why a member did not take it, the rule that holds it, or what follows its void.
     pub refused: Option<String>,
 }
 
@@ -73,6 +75,7 @@ impl Payment {
             fee: None,
             paid_earlier: false,
             recorded: Recorded::Nothing,
+            is_replaced: false,
             refused: None,
         }
     }

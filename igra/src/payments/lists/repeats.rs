@@ -31,9 +31,14 @@ const MONTHS: [&str; 12] =
 
 /// The new lines that repeat one that has left the list: by their id, or by their amount and the gist of their memo.
 pub fn in_results(payments: &[Payment], left: &[Fate]) -> Vec<Problem> {
+    among(payments, left.iter().filter(|fate| fate.state() != Some(SessionState::Void)).collect())
+}
+
+/// The same for chosen lines that have left.
+pub fn among(payments: &[Payment], left: Vec<&Fate>) -> Vec<Problem> {
     let new = payments.iter().filter(|payment| !left.is_empty() && is_new(payment));
     let (lookalikes, mut sent, mut repeats) = (Lookalikes::new(new.clone()), HashMap::new(), HashMap::new());
-    for fate in left.iter().filter(|fate| fate.state() != Some(SessionState::Void)) {
+    for fate in left {
         sent.insert((fate.address.as_str(), fate.sompi(), gist(&fate.memo)), &fate.id);
         repeats.extend(lookalikes.find(&fate.address, &fate.id).map(|payment| (payment.line, &fate.id)));
     }

@@ -1,0 +1,164 @@
+//! Finds the request that has replaced a void one, and says what is left to do. No member stores that link, because the id
+//! of a replacement is derived.
+
+use futures::future::join_all;
+use igra_api::EventAnswer;
+use igra_config::text::visible;
+use igra_core::SessionState;
+use igra_events::{event_key, limits::ID_BYTES};
+use igra_group::Network;
+use igra_tx::EventKey;
+use serde_json::{Value, json};
+
+use crate::{
+    connect::Signer,
+    payments::follow::{is_done, summary, transaction_of, view_of},
+};
+
+const SUFFIX: &str = "-replaced";
+/// A dishonest member could show void replacements without end.
+const MAX_VOIDS: usize = 16;
+
+/// The search for the replacement of a void request. A replacement that is void too leads to its own replacement.
+#[derive(Debug)]
+pub struct Replacement {
+    source: String,
+    /// The last id that is known to be void.
+    void: String,
+    voids: usize,
+    /// The most advanced view of the request that replaces `void`.
+    event: Option<EventAnswer>,
+}
+
+/// The id of a replacement. It depends on the old id alone, so a request is replaced only once. The client packages
+/// derive the same id.
+pub fn id_after(old: &str) -> String {
+    let readable = format!("{old}{SUFFIX}");
+    if readable.len() <= ID_BYTES { readable } else { format!("{}{SUFFIX}", blake3::hash(old.as_bytes())) }
+}
+
+/// The ids that this one replaces, the latest first, as far as they are not hashed.
+pub fn ids_before(id: &str) -> impl Iterator<Item = &str> {
+    std::iter::successors(id.strip_suffix(SUFFIX), |&id| id.strip_suffix(SUFFIX))
+}
+
+impl Replacement {
+    pub fn of(source: &str, void: &str) -> Self {
+        Self { source: source.to_owned(), void: void.to_owned(), voids: 1, event: None }
+    }
+
+    /// Silent members can hide a replacement. That is safe, because the advised command would send the same id.
+    pub async fn find(mut self, network: Network, signers: &mut [Signer]) -> Self {
+        loop {
+            let key = self.key(network);
+            let views = join_all(signers.iter_mut().map(|signer| view_of(signer, key))).await;
+            views.into_iter().flatten().flatten().for_each(|event| self.note(event));
+            if !self.skip_void() {
+                return self;
+            }
+        }
+    }
+
+    /// The key to ask the members for.
+    pub fn key(&self, network: Network) -> EventKey {
+        event_key(network, &self.source, &id_after(&self.void))
+    }
+
+    /// Keeps one member's view of that key, unless another member knew more.
+    pub fn note(&mut self, event: EventAnswer) {
+        let rank = |it: &EventAnswer| (is_done(it.state), it.state == SessionState::Void, it.id.is_some());
+        self.event = self.event.take().into_iter().chain([event]).max_by_key(rank);
+    }
+
+    /// Returns whether there is a further key to ask for.
+    pub fn skip_void(&mut self) -> bool {
+        if self.event.take_if(|event| event.state == SessionState::Void).is_none() {
+            return false;
+        }
+        self.void = id_after(&self.void);
+        self.voids += 1;
+        self.voids < MAX_VOIDS
+    }
+
+    /// Whether a replacement was paid, or may still be paid.
+    pub fn exists(&self) -> bool {
+        self.event.is_some()
+    }
+
+    pub fn advice(&self) -> String {
+        let (id, source) = (id_after(&self.void), shell_word(&self.source));
+        visible(&match &self.event {
+            Some(event) if is_done(event.state) => format!(
+                "Its replacement {id} was paid by the transaction {}, so do not pay it again ({})",
+                transaction_of(event),
+                summary(event)
+            ),
+            Some(_) => format!(
+                "Its replacement {id} may still be paid, so do not pay it again: see igra why {} --source {source}",
+                shell_word(&id)
+            ),
+            None => format!(
+                "{}If the payment is still due, this command pays it only once, whoever runs it: igra pay \
+                 ADDRESS KAS --replaces {} --source {source}",
+                if self.voids > 1 { "Its replacement is void too. " } else { "" },
+                shell_word(&self.void)
+            ),
+        })
+    }
+
+    pub fn as_json(&self) -> Value {
+        json!({"id": id_after(&self.void), "replaces": self.void, "event": self.event})
+    }
+}
+
+/// A requester chooses the id, and somebody else pastes the command.
+fn shell_word(text: &str) -> String {
+    match text.chars().all(|letter| letter.is_ascii_alphanumeric() || "-_./:".contains(letter)) {
+        true => text.to_owned(),
+        false => format!("'{}'", text.replace('\'', r"'\''")),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_long_id_gets_a_replacement_that_fits_and_that_the_packages_derive_too() {
+        assert_eq!(id_after(&"x".repeat(119)).len(), ID_BYTES);
+        assert_eq!(
+            id_after(&"x".repeat(120)),
+            "9d79fe227e5da02ec3e3c1b14c8e1e4875431059973f01238e6ad214c0505d2e-replaced"
+        );
+    }
+
+    #[test]
+    fn a_payment_is_advised_only_while_no_replacement_can_be_paid() {
+        for (states, words) in [
+            (&[][..], "--replaces rent --source desk"),
+            (&["void", "denied"], "--replaces rent-replaced --source desk"),
+            (&["expired"], "rent-replaced may still be paid"),
+            (&["void", "settled", "held"], "rent-replaced was paid"),
+        ] {
+            let mut replacement = Replacement::of("desk", "rent");
+            states.iter().for_each(|state| replacement.note(event(state)));
+            replacement.skip_void();
+
+            let advice = replacement.advice();
+
+            assert!(advice.contains(words), "{advice}");
+            assert_eq!(advice.contains("igra pay"), !replacement.exists());
+        }
+    }
+
+    #[test]
+    fn an_id_stays_one_word_of_the_advised_command() {
+        let advice = Replacement::of("desk", "a&b's").advice();
+
+        assert!(advice.contains(r"--replaces 'a&b'\''s' "), "{advice}");
+    }
+
+    fn event(state: &str) -> EventAnswer {
+        serde_json::from_value(json!({"event": "11".repeat(32), "state": state})).unwrap()
+    }
+}
