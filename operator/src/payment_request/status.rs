@@ -31,6 +31,9 @@ const VOID: &str = "void";
 /// refusals are looked at again.
 const FOR_GOOD: &str = "No member can ever pay it";
 
+/// Two people who each chose a new id would pay twice.
+const REPLACE: &str = "If the payment is still due, use `igra pay --replaces ID`, which pays it only once";
+
 const SOONEST: Duration = Duration::from_secs(2);
 const LATEST: Duration = Duration::from_secs(300);
 /// A request that no member has yet should not wait long once its group is back.
@@ -87,7 +90,12 @@ pub fn status(request: &PaymentRequest, heard: Heard, now: Timestamp) -> Payment
         SETTLED | PAID => {
             (ConditionStatus::True, Reason::Settled, "the recipient has received the funds".to_owned())
         }
-        VOID => (ConditionStatus::False, Reason::Void, message),
+        // Older signers advise any new id.
+        VOID => (
+            ConditionStatus::False,
+            Reason::Void,
+            format!("the request is void, so it can never be paid. {REPLACE}"),
+        ),
         REFUSED => (ConditionStatus::False, Reason::Refused, message),
         CONFLICT => (ConditionStatus::Unknown, Reason::Conflict, message),
         UNKNOWN | MOVED => (ConditionStatus::Unknown, Reason::NotKnown, message),
@@ -143,14 +151,13 @@ fn next_state(
             "the members no longer know the request's transaction: look it up on the chain".to_owned(),
         ),
         Heard::Never(refusal) => {
-            let message = format!("{}. {FOR_GOOD}", refusal.message);
+            let message = format!("{}. {REPLACE}. This request has ended. {FOR_GOOD}", refusal.message);
             (with(REFUSED, Some(refusal)), message)
         }
         Heard::Conflict(event) => {
             let message = format!(
                 "the group already has a request with this id but a different deadline or payment, and may \
-                 have paid it. Check that request before you use a new id: igra-signer debug \
-                 inspect-request {event}"
+                 have paid it: see `igra-signer debug inspect-request {event}`. {REPLACE}"
             );
             (about(CONFLICT, event), message)
         }

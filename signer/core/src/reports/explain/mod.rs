@@ -15,6 +15,9 @@ use super::{
 };
 use crate::{facts::events::surplus::KEEPS_LOW, prelude::*};
 
+/// Two people who each chose a new id would pay twice. This command derives the id, and waits for the void.
+const REPLACE: &str = "`igra pay --replaces ID`, which pays only once";
+
 impl Explanation {
     /// Explains a payment as a running signer sees it.
     pub fn of(event: &SessionView, group: &GroupView, now: UnixSeconds) -> Self {
@@ -41,8 +44,8 @@ impl Case<'_> {
             SessionState::Void => Explanation::new(
                 Reason::Void,
                 format!(
-                    "Transaction {} voided the request, so it can never be paid: if you still want the \
-                     payment, send a request with a new id.",
+                    "Transaction {} voided the request, so it can never be paid: if the payment is still \
+                     due and is not from a bridge, use {REPLACE}.",
                     self.transaction()
                 ),
             ),
@@ -185,18 +188,20 @@ impl Case<'_> {
         // Only a closed event has no source.
         let next = match self.event.source.is_none() {
             true => {
-                "it has not been voided, so send it again with the same id; once the members have voided it \
-                 (which they do not do for a bridge message), you can replace it with a request with a new \
-                 id"
+                "it has not been voided, so send it again with the same id, and the members will void it (but \
+                 not a bridge message)"
             }
             false => {
                 "the members will void it (a bridge message only if you cancel it), which needs funds in the \
-                 wallet for the fee; once the void is final, you can replace it with a request with a new id"
+                 wallet for the fee"
             }
         };
         Explanation::new(
             Reason::DeadlinePassed,
-            format!("The request's deadline passed{since}, before enough members had approved it: {next}."),
+            format!(
+                "The request's deadline passed{since}, before enough members had approved it: {next}; \
+                 if the payment is still due and is not from a bridge, use {REPLACE}."
+            ),
         )
     }
 
@@ -239,8 +244,8 @@ impl Case<'_> {
                 Reason::Denied,
                 format!(
                     "The source {actual} has used the same id, and that request may have been paid: look it \
-                     up with `igra-signer debug inspect-request --source {actual} --id ID`, and use a new id \
-                     if you want a second payment."
+                     up with `igra-signer debug inspect-request --source {actual} --id ID`, and use another \
+                     id only for a different invoice."
                 ),
             ),
             DenialCode::VolumeExceeded if self.event.state == SessionState::Held => (
@@ -285,8 +290,8 @@ impl Case<'_> {
         if has_successor && self.group.history.incomplete.is_none() {
             return format!(
                 "The request's deadline has passed, but {} does not see the payments of the group's \
-                 successor: look up the request at the successor, and do not use a new id until the request \
-                 is void there.",
+                 successor: look up the request at the successor, and if the payment is still due, replace \
+                 it there with {REPLACE}.",
                 self.me()
             );
         }
@@ -349,9 +354,10 @@ impl Case<'_> {
         if self.event.contradicted {
             return Explanation::new(
                 Reason::Contradicted,
-                "Members received different payments with this id, and too few members received the same \
-                 one: cancel the request at every member, and once it is void, request the payment again \
-                 with a new id.",
+                format!(
+                    "Members received different payments with this id, and too few members received the same \
+                     one: cancel the request and send the right payment with {REPLACE}."
+                ),
             );
         }
         if let Some(Denial { code: DenialCode::Cancelled, actual, .. }) = &self.event.denial {
