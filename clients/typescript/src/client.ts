@@ -13,7 +13,7 @@ import type { FeedPage, Json, Payment, PendingDeposit, ProvisionalPage, Receipt 
 import { readDeposits, readFeedPage, readPayment, text } from "./models.js";
 import { MOST_HELD, follow, readListing, readState } from "./provisional.js";
 import { Deadline, checkTimeout, survey, unavailable } from "./retries.js";
-import { type Approver, type Cancel, eventKey, hex, requestHash } from "./signing.js";
+import { type Approver, type Cancel, eventKey, hex, replacementId, requestHash } from "./signing.js";
 
 const POLL_INTERVAL_MS = 1_000;
 
@@ -134,7 +134,8 @@ export class Client {
   async waitUntilSettled(id: string, { timeoutMs = 600_000, signal }: WaitOptions = {}): Promise<Payment> {
     const payment = await this.#wait(id, new Deadline(timeoutMs, signal), (it) => it.isPaid || it.isFinal);
     if (payment.isPaid) return payment;
-    throw new Voided(`the request ${id} is void, so it will never be paid`, "void", { event: payment.event });
+    const message = `the request ${id} is void, so it will never be paid: if the payment is still due, call replace`;
+    throw new Voided(message, "void", { event: payment.event });
   }
 
   /** Waits until the state is `paid` or `void`. Throws OutcomeUnknown after the timeout. */
@@ -159,6 +160,24 @@ export class Client {
       throw new Refused(message, "already_paid", { event, transaction });
     }
     await sendCancel(this.#members, this.group.id, approver, cancel, this.#deadline(options));
+  }
+
+  /**
+   * Like `pay`, in place of the void request `payment.id`. It sends `replacementId(payment.id)`, so it pays only once.
+   *
+   * Throws Refused with the code `already_paid` or `not_void`, unless enough members show the request as void.
+   */
+  async replace(payment: PaymentRequest, options: CallOptions = {}): Promise<Receipt> {
+    const { id } = payment;
+    const [old, event] = [await this.payment(id, options), this.eventKey(id)];
+    if (old?.isPaid) {
+      const message = `the transaction ${old.transaction} has paid the request ${id}, so it is not replaced`;
+      throw new Refused(message, "already_paid", { event, transaction: old.transaction });
+    }
+    if (old?.state !== "void") {
+      throw new Refused(`${id} may still be paid: cancel it, and wait until it is final`, "not_void", { event });
+    }
+    return this.pay({ ...payment, id: replacementId(id) }, options);
   }
 
   /**

@@ -31,7 +31,7 @@ export class OutcomeUnknown extends IgraError {
   override readonly name = "OutcomeUnknown";
 }
 
-/** The request is void, so it can never be paid. It is safe to request the payment under a new id. */
+/** The request is void, so it can never be paid. If the payment is still due, call `Client.replace`. */
 export class Voided extends IgraError {
   override readonly name = "Voided";
 }

@@ -6,4 +6,4 @@ export type { CallOptions, ClientOptions, FeedOptions, PaymentRequest, WaitOptio
 export { FeedGap, IgraError, OutcomeUnknown, Refused, Unavailable, Voided } from "./errors.js";
 export { Group, type GroupOptions } from "./group.js";
 export type { FeedPage, Item, Notice, Payment, PendingDeposit, ProvisionalPage, Receipt } from "./models.js";
-export { Approver } from "./signing.js";
+export { Approver, replacementId } from "./signing.js";

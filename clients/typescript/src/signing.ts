@@ -4,6 +4,8 @@ import { type KeyObject, createPrivateKey, createPublicKey, sign } from "node:cr
 
 import { blake3 } from "@noble/hashes/blake3.js";
 
+const LONGEST_ID = 128;
+
 /** A key that the policy lists under `approvers`. For a key in an HSM, or a Schnorr key, pass your own `sign`. */
 export class Approver {
   /**
@@ -78,6 +80,12 @@ export function cancelHash(group: string, challenge: Challenge, cancel: Cancel):
 
 export function eventKey(network: string, source: string, id: string): string {
   return hex(taggedHash("event key", ...[network, "request", source, id].map(text)));
+}
+
+/** The id under which `Client.replace` and `igra pay --replaces` send the replacement of a request. */
+export function replacementId(id: string): string {
+  const readable = `${id}-replaced`;
+  return readable.length <= LONGEST_ID ? readable : `${hex(blake3(Buffer.from(id)))}-replaced`;
 }
 
 export function taggedHash(purpose: string, ...parts: Uint8Array[]): Uint8Array {

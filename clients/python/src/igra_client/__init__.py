@@ -6,7 +6,7 @@ from ._errors import FeedGap, IgraError, OutcomeUnknown, Refused, Unavailable, V
 from ._group import Group
 from ._models import FeedPage, Item, Notice, Payment, PendingDeposit, Receipt
 from ._provisional import ProvisionalPage
-from ._signing import Approver
+from ._signing import Approver, replacement_id
 
 __all__ = [
     "SOMPI_PER_KAS",
@@ -26,5 +26,6 @@ __all__ = [
     "Refused",
     "Unavailable",
     "Voided",
+    "replacement_id",
     "to_sompi",
 ]

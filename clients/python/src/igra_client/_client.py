@@ -118,7 +118,8 @@ class Client:
         """Waits until you can report the payment as made. Raises Voided, or OutcomeUnknown after the timeout."""
         payment = self._wait(id, timeout, lambda payment: payment.is_paid or payment.is_final)
         if not payment.is_paid:
-            raise Voided(f"the request {id} is void, so it will never be paid", "void", {"event": payment.event})
+            message = f"the request {id} is void, so it will never be paid: if the payment is still due, call replace"
+            raise Voided(message, "void", {"event": payment.event})
         return payment
 
     def wait_until_final(self, id: str, *, timeout: float = 7_200) -> Payment:
@@ -139,6 +140,21 @@ class Client:
             message = f"it is too late to cancel: the transaction {payment.transaction} has paid the request {id}"
             raise Refused(message, "already_paid", {"event": payment.event, "transaction": payment.transaction})
         send_cancel(self._members, self.group.id, self._approvers[0], cancel, Deadline(self._timeout))
+
+    def replace(
+        self, id: str, recipient: str, amount_sompi: int, *, memo: str = "", deadline: int | None = None
+    ) -> Receipt:
+        """Like `pay`, in place of the void request `id`. It sends `replacement_id(id)`, so it pays only once.
+
+        Raises Refused with the code `already_paid` or `not_void`, unless enough members show the request as void.
+        """
+        old, details = self.payment(id), {"event": self.event_key(id)}
+        if old and old.is_paid:
+            message = f"the transaction {old.transaction} has paid the request {id}, so it is not replaced"
+            raise Refused(message, "already_paid", {**details, "transaction": old.transaction})
+        if not old or old.state != "void":
+            raise Refused(f"{id} may still be paid: cancel it, and wait until it is final", "not_void", details)
+        return self.pay(_signing.replacement_id(id), recipient, amount_sompi, memo=memo, deadline=deadline)
 
     def feed(
         self, after: str | None = None, *, since: int | None = None, accept_unknown_until: int | None = None

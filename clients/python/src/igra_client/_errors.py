@@ -31,7 +31,7 @@ class OutcomeUnknown(IgraError):
 
 
 class Voided(IgraError):
-    """The request is void, so it can never be paid. It is safe to request the payment under a new id."""
+    """The request is void, so it can never be paid. If the payment is still due, call `Client.replace`."""
 
 
 class FeedGap(IgraError):

@@ -11,6 +11,8 @@ from cryptography.hazmat.primitives.serialization import load_pem_private_key
 
 from ._models import Json
 
+_LONGEST_ID = 128
+
 
 @dataclass(frozen=True)
 class Approver:
@@ -33,6 +35,12 @@ class Approver:
             problem = "pass the bytes of a PEM file with an Ed25519 private key, and its password if it has one"
             raise ValueError(f"could not read the key of {name}: {problem}")  # noqa: TRY004
         return cls(name, key.public_key().public_bytes_raw().hex(), key.sign)
+
+
+def replacement_id(id: str) -> str:
+    """The id under which `Client.replace` and `igra pay --replaces` send the replacement of a request."""
+    readable = f"{id}-replaced"
+    return readable if len(readable) <= _LONGEST_ID else f"{blake3(id.encode()).hexdigest()}-replaced"
 
 
 def request_hash(request: Json) -> bytes:
