@@ -157,7 +157,8 @@ fn next_state(
         Heard::Conflict(event) => {
             let message = format!(
                 "the group already has a request with this id but a different deadline or payment, and may \
-                 have paid it: see `igra-signer debug inspect-request {event}`. {REPLACE}"
+                 have paid it: see `igra-signer debug inspect-request {event}`. To correct that request, use \
+                 `igra pay --replaces ID`. Use another id only for a different invoice"
             );
             (about(CONFLICT, event), message)
         }

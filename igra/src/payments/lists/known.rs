@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use anyhow::Result;
 use igra_api::EventAnswer;
+use igra_core::SessionState;
 use igra_events::event_key;
 use igra_tx::EventKey;
 
@@ -15,7 +16,7 @@ use crate::{
     connect::Signer,
     payments::{
         fees,
-        follow::{Likeness, OTHER_ID},
+        follow::{Likeness, OTHER_ID, REPLACE},
         known_ids,
         payer::Payer,
     },
@@ -39,7 +40,9 @@ pub async fn find(
     for payment in payments {
         payment.paid_earlier = payment.is_settled();
         let (line, id) = (payment.line, &payment.request.id);
-        if payment.likeness == Likeness::Other {
+        if payment.likeness == Likeness::Other && payment.state == Some(SessionState::Void) {
+            problems.push((line, format!("the id {id} is void: remove the line. {REPLACE}")));
+        } else if payment.likeness == Likeness::Other {
             problems.push((line, format!("the group has another payment with the id {id}")));
         } else if payment.recorded == Recorded::OtherPayment && payment.likeness != Likeness::Same {
             // Only the group can show that a spreadsheet has changed the results, and not the user the list.

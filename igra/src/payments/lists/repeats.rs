@@ -38,7 +38,7 @@ pub fn in_results(payments: &[Payment], left: &[Fate]) -> Vec<Problem> {
 pub fn among(payments: &[Payment], left: Vec<&Fate>) -> Vec<Problem> {
     let new = payments.iter().filter(|payment| !left.is_empty() && is_new(payment));
     let (lookalikes, mut sent, mut repeats) = (Lookalikes::new(new.clone()), HashMap::new(), HashMap::new());
-    for fate in left {
+    for fate in &left {
         sent.insert((fate.address.as_str(), fate.sompi(), gist(&fate.memo)), &fate.id);
         repeats.extend(lookalikes.find(&fate.address, &fate.id).map(|payment| (payment.line, &fate.id)));
     }

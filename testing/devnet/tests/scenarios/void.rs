@@ -135,7 +135,7 @@ async fn follow_the_advice_with_a_member_down(world: &mut World) {
             signer.command(&["forbid", "--reason", "a mistake", &World::key(id)]).await.unwrap();
         }
     }
-    for signer in [1, 2] {
+    for signer in [0, 1, 2] {
         for id in ids {
             world.until(id, signer, |view| view["state"] == "void").await;
         }
