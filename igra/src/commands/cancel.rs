@@ -62,7 +62,7 @@ impl Cancel {
                 if other.events().any(|event| event.state != SessionState::Void) {
                     progress.warn(format!(
                         "the source {source} has the id {id}, and this cancel does not affect that \
-                         request. Before you give the payment a new id, see igra why {id} --source \
+                         request. See igra why {id} --source \
                          {source}"
                     ));
                 }
@@ -111,7 +111,7 @@ impl Cancel {
         if !is_void {
             group.warn_of_others(&progress, "may still pay the request");
             progress.warn(
-                "the request is not void yet, and may still be paid. To send it under a new id, use igra \
+                "the request is not void yet, and may still be paid. To correct the payment, use igra \
                  pay --replaces",
             );
         }

@@ -160,7 +160,7 @@ impl ApiError {
             (DenialCode::Cancelled, Ok(time), _) => format!("the request was cancelled at {time} {actual}"),
             (DenialCode::IdOfOtherSource, _, _) => format!(
                 "the source {actual} has used this id, and may have paid it: look it up with `igra-signer debug \
-                 inspect-request --source {actual} --id ID`, and give a second payment a new id"
+                 inspect-request --source {actual} --id ID`, and use another id only for a different invoice"
             ),
             _ => format!(
                 "denied by the policy's rule {rule}: the actual value is {actual}, the \

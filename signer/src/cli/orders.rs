@@ -19,8 +19,8 @@ pub const CANCEL_EXAMPLES: &str = "Examples:
   kubectl exec treasury-alpha-0 -- igra-signer cancel --reason \"sent twice by mistake\" 4f0c…
 
 This command affects one member only, and the other members can still pay the request. Run it on a quorum of
-members. The group then voids the request with a transaction. Do not request the payment again under a new id until
-the state is `void`.";
+members. The group then voids the request with a transaction. If the payment is still due, use
+`igra pay --replaces ID`, which waits for the void and pays only once.";
 
 pub const FORBID_EXAMPLES: &str = "Examples:
   igra-signer forbid --reason \"anna: paid by hand as refund-7\" 4f0c…

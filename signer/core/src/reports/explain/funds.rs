@@ -25,8 +25,7 @@ impl Case<'_> {
                 };
                 let text = format!(
                     "The payment needs {amount} plus fees, and the group has {usable}{dust}: pay {} or more \
-                     to {address}, or cancel the request at every member and, once it is void, request at \
-                     most {most} with a new id.",
+                     to {address}, or request at most {most} with `igra pay --replaces ID`.",
                     // A deposit must not be dust, and spending it costs a fee too.
                     less(amount, *most).saturating_add(Sompi(igra_group::SOMPI_PER_KAS / 10))
                 );
