@@ -161,6 +161,24 @@ tests:
           other clusters.
         runbook: docs/runbook.md#no-signer-is-running
 
+# A group stays suspended, and the operator restarts meanwhile. Another group is started in time.
+- interval: 1m
+  input_series:
+  - {series: 'igra_operator_group_suspended{namespace="igra-system", exported_namespace="treasury", group="desk"}', values: 1+0x300 stale _x3 1+0x450}
+  - {series: 'igra_operator_group_suspended{namespace="igra-system", exported_namespace="treasury", group="shop"}', values: 1+0x600 0+0x150}
+  alert_rule_test:
+  - {alertname: IgraSuspendedTooLong, eval_time: 11h, exp_alerts: []}
+  - alertname: IgraSuspendedTooLong
+    eval_time: 12h5m
+    exp_alerts:
+    - exp_labels: {namespace: treasury, group: desk, severity: warning}
+      exp_annotations:
+        summary: Group desk is still suspended
+        description: >-
+          All signers of treasury/desk in this cluster have been suspended for 12 hours.
+          If no member runs within the Kaspa node's pruning window, payments will need a manual repair.
+        runbook: docs/runbook.md#no-signer-is-running
+
 # A signer stops answering.
 - interval: 1m
   input_series:

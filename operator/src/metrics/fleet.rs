@@ -127,6 +127,22 @@ mod tests {
         assert_eq!(shown(true), None);
     }
 
+    #[test]
+    fn a_group_counts_as_suspended_if_all_its_local_members_are() {
+        for (whole, members, expected) in
+            [(false, 0, " 0"), (false, 2, " 0"), (false, 3, " 1"), (true, 0, " 1")]
+        {
+            let mut group = samples::group(|group| group["spec"]["suspend"] = json!(whole));
+            for member in group.spec.members.iter_mut().take(members) {
+                member.local.as_mut().unwrap().suspend = true;
+            }
+
+            let shown = line("igra_operator_group_suspended", group, &[]).unwrap();
+
+            assert!(shown.ends_with(expected), "{whole}, {members}: {shown}");
+        }
+    }
+
     #[tokio::test]
     async fn a_group_without_a_running_signer_is_seen_unless_nobody_wants_one_here() {
         let line = |count| {

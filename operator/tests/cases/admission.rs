@@ -17,7 +17,7 @@ use kube::{
 };
 use serde_json::{Value, json};
 
-use super::{Case, NEXT_IMAGE, Stage, confirmation, until, with_operator_of};
+use super::{Case, NEXT_IMAGE, Stage, confirmation, settings::bind, until, with_operator_of};
 
 pub fn cases() -> Vec<(&'static str, Case)> {
     vec![
@@ -120,11 +120,22 @@ async fn deletions(stage: &Stage) -> Result<()> {
     // The keys and volumes outlive their group, and so does their guard.
     stage.with_operator(ground.condition("treasury", "Synced", "True", "UpToDate")).await?;
     ground.delete_group("treasury").await?;
+    let claims = ground.api::<PersistentVolumeClaim>();
+    bind(&ground, "treasury-alpha", "10Gi").await?;
+    refused("kubectl annotate pvc treasury-alpha", async || claims.delete("treasury-alpha", &trial).await)
+        .await?;
+    // A PVC without a volume has nothing to lose.
+    claims.delete("treasury-beta", &trial).await?;
     refused("kubectl annotate namespace guarded", async || namespaces.delete("guarded", &trial).await)
         .await?;
     namespaces.patch("guarded", &PatchParams::default(), &Patch::Merge(confirmation("guarded"))).await?;
     until("the confirmation to count", async || {
         Ok(namespaces.delete("guarded", &DeleteParams::default()).await)
+    })
+    .await?;
+    until("the PVC to go with its namespace", async || {
+        let claim = claims.get_opt("treasury-alpha").await?;
+        Ok(claim.filter(|it| it.metadata.deletion_timestamp.is_none()).map_or(Ok(()), Err))
     })
     .await?;
     until("the keys to go with their namespace", async || {

@@ -41,10 +41,27 @@ pub async fn pay_together(stage: &Stage) -> Result<String> {
     drain_is(&here, false).await?;
     there.change(json!({"suspend": false})).await?;
     drain_is(&here, true).await?;
+    only_a_quorum_stops_the_group(first, second).await?;
     for fleet in [here, there] {
         fleet.kubectl.remove_group(NAME, NAME).await?;
     }
     Ok("paid; while the remote member was down, no local one could be drained".to_owned())
+}
+
+/// The first cluster has a quorum, and the second has not.
+async fn only_a_quorum_stops_the_group(first: &Environment, second: &Environment) -> Result<()> {
+    let halt = ["halt", NAME, "--reason", "drill"];
+    until("gamma's halt to fail for want of a quorum", 60, async || {
+        let told = process::refused(igra(second, NAME).args(halt), "the halt is not binding").await;
+        Ok(told.map(drop).map_err(|error| error.to_string()))
+    })
+    .await?;
+    process::output(igra(first, NAME).args(halt)).await?;
+    until("gamma to see the other cluster's halt", 60, async || {
+        let told = process::output(igra(second, NAME).args(halt)).await;
+        Ok(told.map(drop).map_err(|error| error.to_string()))
+    })
+    .await
 }
 
 /// Returns the file with the member's entry.

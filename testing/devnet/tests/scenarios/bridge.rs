@@ -23,6 +23,8 @@ use self::origin::{DOMAIN, Origin, RECIPIENT};
 use crate::world::{FUNDS, Plan, World, commands};
 
 const GUIDE: &str = include_str!("../../../../docs/guides/run-a-bridge.md");
+/// The least depth of a relayer with `--allowed-by`. It is beyond the origin's finalized block.
+const ALLOWED_DEPTH: u64 = 80;
 const DEPTH: u64 = 10;
 /// Each message has its own amount, by which its coin is found.
 const LEAST: u64 = 1_000_000_000;
@@ -255,6 +257,12 @@ impl Relay {
         for (variable, address) in [("MAILBOX", "mailbox"), ("TREE_HOOK", "hook"), ("SENDER", "sender")] {
             command.env(variable, origin.addresses[address].as_str().unwrap());
         }
+        let allow = format!(
+            "depth={ALLOWED_DEPTH} checkpoints=s3://files/eu-central-1/v3 mailbox={} {}",
+            origin.addresses["mailbox"].as_str().unwrap(),
+            Vec::from_iter(world.fleet.signers.iter().map(|it| format!("remoteUrls={}", it.api.url())))
+                .join(" ")
+        );
         command.envs([
             ("NODE_URL", format!("{url}/secret-key")),
             ("FIRST_BLOCK", first_block.to_string()),
@@ -266,6 +274,7 @@ impl Relay {
             ("BETA", world.fleet.signers[1].api.url()),
             ("GAMMA", world.fleet.signers[2].api.url()),
             ("METRICS", metrics.to_string()),
+            ("ALLOW", allow),
         ]);
         let log = fs::File::options()
             .create(true)

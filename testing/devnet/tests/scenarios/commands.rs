@@ -47,6 +47,7 @@ async fn a_command_of_an_administrator_counts_once_at_one_member() {
     for replayed in [&signed, &unused] {
         assert_eq!(send(&world, 0, replayed).await["code"], "challenge_invalid");
     }
+    resume_needs_the_hash_of_a_waiting_policy(&world).await;
     world.stop().await;
 }
 
@@ -119,6 +120,30 @@ async fn a_requester_cannot_fill_one_member_with_cancels_of_invented_ids() {
     assert!(refusal["message"].as_str().unwrap().contains("only an administrator"), "{refusal}");
     assert_eq!(cancel(ADMINISTRATOR, "one-more".to_owned()).await["by"], name(ADMINISTRATOR));
     world.stop().await;
+}
+
+/// Alpha is halted.
+async fn resume_needs_the_hash_of_a_waiting_policy(world: &World) {
+    let previous = hash(world);
+    world.fleet.change_policy(|policy| policy.restrictions.administrators.push(name(COLLEAGUE))).unwrap();
+    follow(world, "Change", 0).await;
+    world.until_group(0, |group| group["signedPolicy"]["delayedUntil"].is_u64()).await;
+    let (waiting, url) = (hash(world), world.fleet.signers[0].api.url());
+    let secret = format!("{ADMINISTRATOR:02x}").repeat(32);
+    world.shell(&format!("umask 077; echo {secret} > admin.key")).await;
+    let resume = format!("igra resume --reason over --sign-with admin.key --member alpha --url {url}");
+
+    for flags in [String::new(), "--yes".to_owned(), format!("--yes --accept-policy {previous}")] {
+        let told = world.shell(&format!("! {resume} {flags} 2>&1 < /dev/null")).await;
+        assert!(told.contains("signed by anna, cy"), "{flags}: {told}");
+        assert!(told.contains(&format!("--accept-policy {waiting}")), "{flags}: {told}");
+    }
+
+    world.until_group(0, |group| group["halt"].is_object()).await;
+    for _ in 0..2 {
+        world.shell(&format!("{resume} --yes --accept-policy {waiting}")).await;
+    }
+    world.until_group(0, |group| group["halt"].is_null()).await;
 }
 
 /// A group with owners and a timelock. It holds payments above 10 KAS for the colleague, who may also send requests.

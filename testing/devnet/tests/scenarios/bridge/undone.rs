@@ -169,11 +169,21 @@ async fn without_a_depth_a_message_is_delivered_when_its_block_is_finalized() {
     origin.exit(&shop, LEAST + 1, false).await;
     origin.mine(FINALIZED_AFTER / 2).await;
 
-    let relay = Relay::with_depth(&world, &origin, "first", (0, None), "");
+    let mut relay = Relay::with_depth(&world, &origin, "first", (0, None), "");
     relay.await_list(&world, |messages| messages.is_empty(), 1).await;
     assert_eq!(await_coins(&world, |_| true).await, [LEAST]);
 
     origin.mine(FINALIZED_AFTER / 2).await;
     await_coins(&world, |coins| coins == [LEAST, LEAST + 1]).await;
+
+    // An editor has removed the depth that the relayer's Secret demands.
+    relay.process.kill().await.unwrap();
+    origin.exit(&shop, LEAST + 2, false).await;
+    origin.mine(super::ALLOWED_DEPTH - FINALIZED_AFTER).await;
+    origin.exit(&shop, LEAST + 3, false).await;
+    origin.mine(FINALIZED_AFTER).await;
+    let relay = Relay::with_depth(&world, &origin, "first", (0, None), "--allowed-by ours");
+    relay.await_list(&world, |messages| messages.is_empty(), 3).await;
+    assert_eq!(await_coins(&world, |_| true).await, [LEAST, LEAST + 1, LEAST + 2]);
     world.stop().await;
 }
