@@ -1,13 +1,13 @@
 //! `igra cancel`: asks the members of this cluster never to make a payment.
 
-use anyhow::{Result, bail};
+use anyhow::{Context, Result, bail};
 use clap::Args;
 use igra_api::ErrorCode;
 use igra_core::SessionState;
 use igra_events::{command::Command, event_key};
 
 use crate::{
-    connect::{Failures, Target, admin_commands, is_refusal},
+    connect::{Failures, Signer, Target, admin_commands, binding, group_view, is_refusal},
     keys::{Credentials, KeyFile},
     payments::{Payment, is_done, known_sources, lookup::Which, transaction_of},
     terminal::{Output, Progress, confirm},
@@ -23,7 +23,9 @@ that members have already signed may still go through. `igra pay --replaces` wai
 sends a new request. With --source or --key, you can also cancel a payment that no member knows yet.
 
 You can cancel a request that you have signed. For any other request, you need admin tokens (`igra access --admin`).
-If the group has owners, the policy must list your key under `administrators` instead.";
+If the group has owners, the policy must list your key under `administrators` instead.
+
+The command fails unless a quorum of the whole group accepts the cancel, or the request is already void.";
 
 #[derive(Args, Debug)]
 // `--key` says that the payment is given by its key.
@@ -116,8 +118,25 @@ impl Cancel {
             );
         }
         failures.check("did not cancel the request")?;
-        if is_void { Ok(()) } else { group.check_all_reached(&self.member) }
+        if is_void {
+            return Ok(());
+        }
+        group.check_all_reached(&self.member)?;
+        check_binding(&mut group.signers).await
     }
+}
+
+/// These members have accepted the cancel. Only the void shows that members elsewhere have it too.
+async fn check_binding(accepted: &mut [Signer]) -> Result<()> {
+    let views = group_view::of_each(accepted).await;
+    // A dishonest member could understate the quorum.
+    let view = views.iter().max_by_key(|view| view.quorum);
+    let view = view.context("could not read the group's quorum: run this command again")?;
+    let members = Vec::from_iter(view.members.iter().map(|member| member.name.as_str()));
+    let accepted = Vec::from_iter(accepted.iter().map(|signer| signer.member.as_str()));
+    let advice = "Run this command without --member in each cluster of the group; it succeeds everywhere once the \
+                  request is void. A guardian can veto the request through any member with `igra refuse`";
+    binding::check("cancel", &members, &accepted, usize::from(view.quorum), advice)
 }
 
 fn ensure_unpaid(payment: &Payment) -> Result<()> {

@@ -5,11 +5,13 @@ use std::collections::BTreeSet;
 use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
 use futures::future::join_all;
-use igra_api::{AdminRequest, HaltAnswer, routes};
+use igra_api::{AdminRequest, GroupAnswer, HaltAnswer, routes};
+use igra_core::Trouble;
+use igra_crds::convert::group_of;
 use kube::ResourceExt;
 
 use crate::{
-    connect::{ClusterGroup, Signer, Target, first_answer},
+    connect::{ClusterGroup, Signer, Target, binding, first_answer, group_view},
     keys::Credentials,
     terminal::{Progress, in_words},
 };
@@ -19,7 +21,12 @@ pub const EXAMPLES: &str = "Examples:
   igra halt --reason stolen --url https://treasury.example.org --access anna
 
 A halted member signs nothing, even after a restart, until `igra resume` clears the halt. Payments that were signed
-earlier may still go through. With --namespace and no group name, the command halts every group in that namespace.";
+earlier may still go through. With --namespace and no group name, the command halts every group in that namespace.
+
+The command fails unless all members in this cluster, and a quorum of the whole group, are halted. With --url, it must
+reach every member.";
+
+const FREEZE: &str = "A guardian can stop the whole group through any member with `igra freeze`";
 
 #[derive(Args, Debug)]
 pub struct Halt {
@@ -61,7 +68,7 @@ impl Halt {
             if all.len() > 1 { format!(" of {}", reached.group.name_any()) } else { String::new() };
         let signers = reached.signers(&reached.local(), &reached.access.halt_token()?);
         let (_, running) = self.halt_each(signers, &of_group).await;
-        reached.warn_of_remote_members(&progress, "is not halted");
+        reached.warn_of_remote_members(&progress, "is not halted by this command");
         let successor = reached.successor().await.filter(|name| !all.contains(name)).map(|name| {
             format!(
                 "the successor is not halted, and will pay once the funds have moved: run this command \
@@ -78,13 +85,17 @@ impl Halt {
                 );
             }
             bail!(
-                "{} may still sign. To stop every member regardless, suspend the group: kubectl patch \
+                "{} may still sign. {FREEZE}. To stop the members in this cluster regardless, suspend the \
+                 group: kubectl patch \
                  signergroup {} -n {} --type merge --patch '{{\"spec\": {{\"suspend\": true}}}}'",
                 running.join(", "),
                 reached.group.name_any(),
                 reached.cluster.namespace
             );
         }
+        check_binding(&reached)
+            .await
+            .inspect_err(|_| successor.iter().for_each(|words| progress.warn(words)))?;
         successor.map_or(Ok(()), |words| bail!(words))
     }
 
@@ -115,7 +126,7 @@ impl Halt {
         ensure!(
             members.is_empty(),
             "{} may still sign. For each of these members, pass its own --url, run `igra-signer halt` on \
-             its host, or stop its signer",
+             its host, or stop its signer. {FREEZE}",
             Vec::from_iter(members).join(", ")
         );
         Ok(())
@@ -139,5 +150,53 @@ impl Halt {
             }
         }
         (halted, running)
+    }
+}
+
+/// All local members are halted. They know whether the members in other clusters are.
+async fn check_binding(reached: &ClusterGroup) -> Result<()> {
+    let spec = &reached.group.spec;
+    let members = Vec::from_iter(spec.members.iter().map(|member| member.name.as_str()));
+    let quorum = group_of(spec).map_or(members.len(), |group| usize::from(group.quorum().get()));
+    let mut halted = reached.local();
+    if halted.len() < quorum {
+        // A person who has only a halt token learns nothing about the other clusters.
+        let views = group_view::of_each(&mut reached.readers(&[]).unwrap_or_default()).await;
+        halted.extend(members.iter().copied().filter(|name| is_seen_halted(name, &views)));
+    }
+    let advice = format!(
+        "Have their administrators run `igra halt {}` in their clusters. {FREEZE}",
+        reached.group.name_any()
+    );
+    binding::check("halt", &members, &halted, quorum, &advice)
+}
+
+/// A member that is merely down signs again when it returns.
+fn is_seen_halted(name: &str, views: &[GroupAnswer]) -> bool {
+    let shows_it = |view: &GroupAnswer| {
+        let trouble = view.members.iter().find(|it| it.name == name).and_then(|it| it.trouble.as_ref());
+        trouble.is_some_and(|trouble| *trouble == Trouble::Halted)
+    };
+    !views.is_empty() && views.iter().all(shows_it)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_remote_member_counts_only_if_every_local_one_sees_its_halt() {
+        let view = |trouble: &str| {
+            group_view::sample(json!({"members": [{
+                "index": 0, "name": "delta", "up": true, "view": 0, "epoch": 1, "promise": 0, "trouble": trouble,
+                "equivocations": [],
+            }]}))
+        };
+
+        assert!(is_seen_halted("delta", &[view("halted")]));
+        assert!(!is_seen_halted("delta", &[view("halted"), view("away")]));
+        assert!(!is_seen_halted("gamma", &[view("halted")]) && !is_seen_halted("delta", &[]));
     }
 }
