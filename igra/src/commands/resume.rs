@@ -1,10 +1,13 @@
 //! `igra resume`: shows why the members of this cluster are halted, and lets them go on.
 
+mod waiting_policy;
+
 use anyhow::{Result, ensure};
 use clap::Args;
 use futures::future::join_all;
 use igra_api::routes;
 use igra_events::command::Command;
+use igra_group::Digest;
 
 use crate::{
     backup::AwaitedPolicy,
@@ -20,6 +23,8 @@ pub const EXAMPLES: &str = "Examples:
 An alarm can also halt a member, so the command first shows each member's halt reasons and asks for confirmation. It
 clears only the reasons that it has shown.
 
+A halt also keeps a timelocked policy from taking effect. The command shows such a policy, and asks about it separately.
+
 You need admin tokens (`igra access --admin`). If the group has owners, the policy must list your key under
 `administrators` instead.";
 
@@ -32,9 +37,12 @@ pub struct Resume {
     /// Send the command only to this member; can be repeated [default: all members in this cluster, or all URLs]
     #[arg(long, value_name = "NAME")]
     member: Vec<String>,
-    /// Do not ask for confirmation
+    /// Do not ask whether the causes of the halt are resolved. This accepts no timelocked policy
     #[arg(long)]
     yes: bool,
+    /// Let the timelocked policy with this hash take effect when its timelock ends; can be repeated
+    #[arg(long, value_name = "HASH")]
+    accept_policy: Vec<Digest>,
     #[command(flatten)]
     key_file: KeyFile,
     #[command(flatten)]
@@ -47,6 +55,7 @@ impl Resume {
         let signers = &mut group.signers;
         let views = join_all(signers.iter_mut().map(|signer| signer.call(routes::GROUP, &()))).await;
         let (mut halted, mut failures) = (Vec::new(), Failures::default());
+        let mut policies = Vec::new();
         for (signer, view) in signers.iter_mut().zip(views) {
             let halt = view.and_then(|view| {
                 ensure!(
@@ -55,6 +64,9 @@ impl Resume {
                     view.member
                 );
                 AwaitedPolicy::check(&signer.member, &view)?;
+                if view.state.halt.is_some() {
+                    policies.extend(view.state.signed_policy);
+                }
                 Ok(view.state.halt)
             });
             match halt.map(|halt| halt.map(|halt| halt.text)) {
@@ -66,6 +78,7 @@ impl Resume {
                 Err(error) => failures.add(&signer.member, error, &progress),
             }
         }
+        waiting_policy::review(&policies, group.in_cluster.as_ref(), &self.accept_policy, self.yes).await?;
         if !halted.is_empty() {
             confirm::ask("Have all of these causes been resolved?", self.yes)?;
         }
