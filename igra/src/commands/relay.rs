@@ -41,7 +41,7 @@ use self::{
     deliver::{Courier, Round},
     members::Members,
     origin::Origin,
-    scan::Scanner,
+    scan::{Depth, Scanner},
     state::{Route, State, StateFile},
     trust::Trust,
 };
@@ -167,6 +167,9 @@ impl Relay {
             .exactly("mailbox", [mailbox])
             .at_least("depth", depth)
             .enforce()?;
+        // An editor who removes the field must not shorten the wait.
+        let blocks = depth.or(self.urls.allowed().least("depth")).unwrap_or_default();
+        let depth = Depth { blocks, finalized: depth.is_none() };
         let urls = self.urls.resolve()?;
         ensure!(urls.are_given(), "specify each member's API with --url");
         let url =

@@ -36,6 +36,11 @@ impl Allowed {
         self.require(field, value, u64::ge)
     }
 
+    /// The smallest value that [`Self::at_least`] accepts from a companion, if its Secret lists any.
+    pub fn least(&self, field: &str) -> Option<u64> {
+        self.listed::<u64>(field).into_iter().min().filter(|_| self.secret.is_some())
+    }
+
     pub fn at_least_as_long(self, field: &str, value: Duration) -> Self {
         self.require(field, [humantime::Duration::from(value)], |value, least| **value >= **least)
     }
@@ -60,11 +65,15 @@ impl Allowed {
         values: impl IntoIterator<Item = T>,
         satisfies: impl Fn(&T, &T) -> bool,
     ) -> Self {
-        let parse = |entry: &str| entry.strip_prefix(field)?.strip_prefix('=')?.parse::<T>().ok();
-        let listed = Vec::from_iter(self.entries.split_whitespace().filter_map(parse));
+        let listed = self.listed::<T>(field);
         let refused = values.into_iter().filter(|value| !listed.iter().any(|entry| satisfies(value, entry)));
         // A duration is displayed as "1h 30m".
         self.refused.extend(refused.map(|value| format!("{field}={value}").replace(' ', "")));
         self
+    }
+
+    fn listed<T: FromStr>(&self, field: &str) -> Vec<T> {
+        let parse = |entry: &str| entry.strip_prefix(field)?.strip_prefix('=')?.parse::<T>().ok();
+        self.entries.split_whitespace().filter_map(parse).collect()
     }
 }

@@ -32,11 +32,19 @@ const MAX_UNTRIED: usize = 1_000;
 )]
 pub struct Undone(u64);
 
+/// When a block is deep enough.
+#[derive(Clone, Copy)]
+pub struct Depth {
+    /// How many blocks must follow it.
+    pub blocks: u64,
+    /// Whether the node must also call it finalized.
+    pub finalized: bool,
+}
+
 pub struct Scanner {
     origin: Origin,
     tally: Tally,
-    /// `None` stands for the block that the node calls finalized.
-    depth: Option<u64>,
+    depth: Depth,
     max_blocks: u64,
     /// The blocks of the next call. Providers refuse too many, each with its own words.
     blocks: u64,
@@ -54,7 +62,7 @@ pub struct Scanner {
 }
 
 impl Scanner {
-    pub fn new(origin: Origin, from_block: u64, depth: Option<u64>, max_blocks: u64) -> Self {
+    pub fn new(origin: Origin, from_block: u64, depth: Depth, max_blocks: u64) -> Self {
         let tally = Tally::new(from_block);
         Self {
             origin,
@@ -79,11 +87,11 @@ impl Scanner {
     /// Reads the next blocks, and checks that the earlier ones are still there. Returns whether more can be read at once.
     pub async fn next(&mut self, state: &mut State) -> Result<bool> {
         let head = self.origin.head().await?;
-        let deep = match self.depth {
-            Some(depth) => head.number.checked_sub(depth),
-            None => Some(self.origin.finalized().await?.number.min(head.number)),
-        };
-        if self.depth.is_none() && self.deep.is_none() && deep == Some(head.number) {
+        let mut deep = head.number.checked_sub(self.depth.blocks);
+        if self.depth.finalized {
+            deep = deep.min(Some(self.origin.finalized().await?.number));
+        }
+        if self.depth.finalized && self.deep.is_none() && deep == Some(head.number) {
             Progress::new().warn(
                 "the origin chain's node reports its newest block as finalized: if that block can be \
                  reverted, pass --depth",
