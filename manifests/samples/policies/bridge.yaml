@@ -1,6 +1,5 @@
 # A bridge that pays exits (withdrawals) from the Igra L2. Two of its three validators must sign each bridge message.
-# The contract and validator addresses come from docs/examples: replace all of them. Before you set firstNonce, read
-# docs/reference/sources.md.
+# The contract and validator addresses come from docs/examples: replace all of them.
 apiVersion: igra.dev/v1alpha1
 kind: GroupPolicy
 metadata:
@@ -24,7 +23,9 @@ spec:
       treeHook: "0x2222222222222222222222222222222222222222"
       destination: 7
       recipient: "0x3333333333333333333333333333333333333333"
-      firstNonce: 0
+      # One more than the nonce of the last message that the bridge has ever paid, or 0 for a new bridge. With a lower
+      # value, the group pays old messages again.
+      firstNonce: FIRST_UNPAID_NONCE
       validators:
       - "0xE46223C261ED6ac44A8FcCA962e1261117C58aa1"
       - "0xCbBbae905BcF820FE3832533f4486823eC8806bE"

@@ -11,7 +11,7 @@ pub fn sample(name: &str) -> Result<Value> {
     let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../manifests/samples").join(name);
     let text =
         std::fs::read_to_string(&path).with_context(|| format!("could not read {}", path.display()))?;
-    Ok(serde_yaml::from_str(&text)?)
+    Ok(serde_yaml::from_str(&text.replace("FIRST_UNPAID_NONCE", "0"))?)
 }
 
 /// The sample group with keys that follow from the seed.

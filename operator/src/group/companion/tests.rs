@@ -252,8 +252,9 @@ fn group(change: impl FnOnce(&mut Value)) -> SignerGroup {
 }
 
 fn policy() -> GroupPolicy {
-    let mut policy: GroupPolicy =
-        serde_yaml::from_str(include_str!("../../../../manifests/samples/policies/bridge.yaml")).unwrap();
+    let sample = include_str!("../../../../manifests/samples/policies/bridge.yaml");
+    assert!(serde_yaml::from_str::<GroupPolicy>(sample).is_err(), "the user must choose firstNonce");
+    let mut policy: GroupPolicy = serde_yaml::from_str(&sample.replace("FIRST_UNPAID_NONCE", "0")).unwrap();
     policy.spec.restrictions.reserve = Some(samples::reserve::rule(&samples::group(|_| {})));
     policy
 }
