@@ -5,6 +5,7 @@
 //! after any interruption.
 
 mod checks;
+mod leavers;
 mod propose;
 mod reserve;
 
@@ -182,6 +183,10 @@ impl Moving {
                 .await?
                 .iter()
                 .for_each(|it| progress.warn(it));
+            let staying = Vec::from_iter(new.reached.group.spec.members.iter().map(|it| it.name.as_str()));
+            if let Some(warning) = leavers::warning(before, &staying, history::members_to_ask(&old.wallet)) {
+                progress.warn(warning);
+            }
             let question =
                 format!("Move all funds of {0} to {address}? {0} will never make a payment again.", old.name);
             confirm::ask(&question, self.yes)?;
@@ -219,9 +224,15 @@ impl Moving {
 
     async fn give_history(&mut self, files: &[PathBuf]) -> Result<()> {
         let Self { old, new, progress, .. } = self;
+        let needed = history::members_to_ask(&old.wallet);
+        let staying = Vec::from_iter(new.reached.group.spec.members.iter().map(|it| it.name.as_str()));
+        // The history of a member that has not stopped paying may still grow.
+        let moved = Vec::from_iter(old.look().await.into_iter().filter(|it| it.has_moved()));
+        if leavers::are_dispensable(&moved, &staying, needed) {
+            old.signers.retain(|signer| staying.contains(&signer.member.as_str()));
+        }
         let (history, told) =
             history::gather((old.wallet.id(), old.enough()), &mut old.signers, None, progress).await?;
-        let needed = history::members_to_ask(&old.wallet);
         ensure!(
             told.len() + files.len() >= needed,
             "the new members stay halted until {needed} old members have reported their cancelled \

@@ -163,8 +163,9 @@ async fn with_owners(stage: &Stage) -> Result<String> {
 
 /// The guide's two commands, for this group.
 fn commands(shell: &Shell<'_>) -> Result<(String, String)> {
-    let commands = shell.commands(GUIDE, "Replace a member")?.replace("treasury", shell.group);
-    let (init, move_) = commands.trim().split_once('\n').context("the guide has not two commands")?;
+    let under =
+        |heading: &str| shell.commands(GUIDE, heading).map(|it| it.trim().replace("treasury", shell.group));
+    let (init, move_) = (under("Replace a member")?, under("Move the funds")?);
     Ok((format!("{init} --no-passphrase --yes"), format!("{move_} --yes --timeout 4m")))
 }
 

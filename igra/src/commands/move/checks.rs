@@ -122,6 +122,12 @@ pub async fn warnings(groups: (&ClusterGroup, &ClusterGroup), old: &[GroupAnswer
     if timelock(&after) < timelock(&before) {
         warnings.push("the new group's owners have a shorter timelock, or none".to_owned());
     }
+    if let (Some(quorum), None) = (groups.0.group.spec.quorum, groups.1.group.spec.quorum) {
+        warnings.push(format!(
+            "the old group sets spec.quorum to {quorum}, but the new group has the default quorum, which may \
+             tolerate fewer dishonest members"
+        ));
+    }
     let certificate =
         |group: &ClusterGroup| group.group.spec.api.tls_secret_ref.clone().map(|secret| secret.name);
     if let Some(secret) = certificate(groups.1).filter(|it| Some(it) == certificate(groups.0).as_ref()) {
