@@ -28,7 +28,7 @@ crds:
 
 admission:
   # Installs admission policies that require the annotation igra.dev/confirm-delete before a SignerGroup, its key
-  # Secrets, its namespace, or the SignerGroup or GroupPolicy CRD can be deleted.
+  # Secrets, its members' PVCs, its namespace, or the SignerGroup or GroupPolicy CRD can be deleted.
   deletionGuards: true
   # Installs admission policies that restrict the operator's service account. It can then write only objects that belong
   # to a SignerGroup, and only pods that run an allowed signer image with the standard volumes.

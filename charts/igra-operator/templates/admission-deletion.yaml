@@ -76,6 +76,27 @@ spec:
       'To confirm, first run: kubectl annotate secret %s -n %s --overwrite igra.dev/confirm-delete=%s')
       .format([oldObject.metadata.name, request.namespace, oldObject.metadata.name])
 
+{{- include "igra-operator.admission" (dict "root" . "name" "delete-database" "keep" $keep) }}
+spec:
+  matchConstraints:
+    objectSelector:
+      matchLabels: {app.kubernetes.io/managed-by: igra-operator}
+      matchExpressions: [{key: igra.dev/member, operator: Exists}]
+    resourceRules:
+    - {apiGroups: [""], apiVersions: [v1], resources: [persistentvolumeclaims], operations: [DELETE]}
+  matchConditions:
+  - name: has-a-volume
+    expression: oldObject.spec.?volumeName.orValue('') != ''
+  validations:
+  - expression: >-
+      oldObject.{{ $confirmation }} == oldObject.metadata.name ||
+      namespaceObject.status.phase == 'Terminating'
+    reason: Forbidden
+    messageExpression: >-
+      ('this PVC holds the database of a member, with its halts, freezes, cancels and audit log. ' +
+      'To confirm, first run: kubectl annotate pvc %s -n %s --overwrite igra.dev/confirm-delete=%s')
+      .format([oldObject.metadata.name, request.namespace, oldObject.metadata.name])
+
 {{- if $keep }}
 {{- include "igra-operator.admission" (dict "root" . "name" "delete-definition" "keep" $keep) }}
 spec:

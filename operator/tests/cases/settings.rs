@@ -11,7 +11,7 @@ use k8s_openapi::api::{
 use kube::api::DeleteParams;
 use serde_json::{Value, from_value, json, to_value};
 
-use super::{Case, Ground, Stage, sample, until};
+use super::{Case, Ground, Stage, confirmation, sample, until};
 
 pub fn cases() -> Vec<(&'static str, Case)> {
     vec![
@@ -103,6 +103,7 @@ async fn deleted_claim(stage: &Stage) -> Result<()> {
         .with_operator(async {
             ground.condition("treasury", "Synced", "True", "UpToDate").await?;
             bind(&ground, "treasury-alpha", "1Gi").await?;
+            ground.merge::<PersistentVolumeClaim>("treasury-alpha", confirmation("treasury-alpha")).await?;
             // On a machine, the pod would hold the claim.
             ground
                 .merge::<PersistentVolumeClaim>(
