@@ -169,6 +169,21 @@ groups:
         it has enough members in other clusters.
       runbook: docs/runbook.md#no-signer-is-running
 
+  # The range keeps a restart of the operator from resetting the 12 hours.
+  - alert: IgraSuspendedTooLong
+    expr: |
+      max by (namespace, group) (
+        label_replace(last_over_time(igra_operator_group_suspended[10m]), "namespace", "$1", "exported_namespace", "(.+)")
+      ) == 1
+    for: 12h
+    labels: {severity: warning}
+    annotations:
+      summary: Group {{ $labels.group }} is still suspended
+      description: >-
+        All signers of {{ $labels.namespace }}/{{ $labels.group }} in this cluster have been suspended for 12 hours.
+        If no member runs within the Kaspa node's pruning window, payments will need a manual repair.
+      runbook: docs/runbook.md#no-signer-is-running
+
   - alert: IgraSignerDown
     expr: up{job="igra-signer"} == 0
     for: 5m

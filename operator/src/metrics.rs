@@ -72,7 +72,7 @@ impl Metrics {
     }
 
     /// All metrics in the text format of Prometheus.
-    pub fn text(&self, Facts { running, refused, companions }: &Facts) -> String {
+    pub fn text(&self, Facts { running, refused, suspended, companions }: &Facts) -> String {
         let mut families = self.registry.gather();
         families.extend(by_group(
             "signers_running",
@@ -83,6 +83,11 @@ impl Metrics {
             "group_refused",
             "1 if the SignerGroup or its GroupPolicy is invalid, otherwise 0",
             refused,
+        ));
+        families.extend(by_group(
+            "group_suspended",
+            "1 if all of a group's members in this cluster are suspended, otherwise 0",
+            suspended,
         ));
         let ready = opts("companion_ready", "1 if a group's companion works, otherwise 0");
         let ready = IntGaugeVec::new(ready, &["namespace", "group", "companion"]).expect(STATIC);

@@ -26,6 +26,8 @@ pub(crate) struct Facts {
     pub running: ByGroup,
     /// 1 if the operator refuses the group or its policy, and 0 if not.
     pub refused: ByGroup,
+    /// 1 if all local members are suspended, and 0 if not. Groups without local members are left out.
+    pub suspended: ByGroup,
     /// Whether the condition of each declared companion is True. Suspended groups are left out.
     pub companions: Vec<(Key, Role, bool)>,
 }
@@ -47,6 +49,9 @@ pub(crate) fn facts(groups: &[Arc<FoundGroup>], running: &BTreeSet<(Key, String)
                 let runs = running.contains(&(key.clone(), member.name.clone()));
                 *facts.running.entry(key.clone()).or_default() += i64::from(runs);
             }
+        }
+        if spec.members.iter().any(|member| member.local.is_some()) {
+            facts.suspended.insert(key.clone(), i64::from(!facts.running.contains_key(&key)));
         }
     }
     facts
