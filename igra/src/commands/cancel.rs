@@ -2,9 +2,10 @@
 
 use anyhow::{Context, Result, bail};
 use clap::Args;
-use igra_api::ErrorCode;
+use igra_api::{ErrorCode, EventAnswer};
 use igra_core::SessionState;
 use igra_events::{command::Command, event_key};
+use igra_tx::ProposalKind;
 
 use crate::{
     connect::{Failures, Signer, Target, admin_commands, binding, group_view, is_refusal},
@@ -121,6 +122,13 @@ impl Cancel {
         if is_void {
             return Ok(());
         }
+        if let Some(signed) = payment.events().find(|event| is_on_its_way(event)) {
+            bail!(
+                "the cancel is recorded, but cannot recall the signed transaction {}, which pays the request. \
+                 `igra why {key} --key` shows the outcome",
+                transaction_of(signed)
+            );
+        }
         group.check_all_reached(&self.member)?;
         check_binding(&mut group.signers).await
     }
@@ -146,5 +154,30 @@ fn ensure_unpaid(payment: &Payment) -> Result<()> {
             transaction_of(paid)
         ),
         None => Ok(()),
+    }
+}
+
+/// Whether a fully signed transaction pays the request. A void passes through the same states.
+fn is_on_its_way(event: &EventAnswer) -> bool {
+    matches!(event.state, SessionState::Assembled | SessionState::Submitted | SessionState::Accepted)
+        && event.kind.as_ref().is_some_and(|kind| *kind == ProposalKind::Pay)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{from_value, json};
+
+    use super::*;
+
+    #[test]
+    fn a_signed_payment_defeats_a_cancel_and_a_signed_void_does_not() {
+        let defeats = |state: &str, kind: ProposalKind| {
+            is_on_its_way(
+                &from_value(json!({"event": "11".repeat(32), "state": state, "kind": kind})).unwrap(),
+            )
+        };
+
+        assert!(defeats("submitted", ProposalKind::Pay) && defeats("accepted", ProposalKind::Pay));
+        assert!(!defeats("submitted", ProposalKind::Void) && !defeats("approved", ProposalKind::Pay));
     }
 }
