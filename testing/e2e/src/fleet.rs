@@ -253,5 +253,6 @@ pub fn sample(environment: &Environment, name: &str) -> Result<Yaml> {
     let path = environment.samples.join(name);
     let text =
         std::fs::read_to_string(&path).with_context(|| format!("could not read {}", path.display()))?;
-    serde_yaml::from_str(&text).with_context(|| format!("{} is not YAML", path.display()))
+    serde_yaml::from_str(&text.replace("FIRST_UNPAID_NONCE", "0"))
+        .with_context(|| format!("{} is not YAML", path.display()))
 }

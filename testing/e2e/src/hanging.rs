@@ -146,7 +146,9 @@ impl Hanging {
 
     /// By the words of the runbook's section "A Kubernetes node is lost".
     async fn lose_store(&self) -> Result<()> {
-        self.kubectl(&["delete", "pvc", &format!("{NAME}-{TROUBLED}"), "--wait=false"]).await?;
+        let pvc = format!("{NAME}-{TROUBLED}");
+        self.kubectl(&["annotate", "pvc", &pvc, &format!("igra.dev/confirm-delete={pvc}")]).await?;
+        self.kubectl(&["delete", "pvc", &pvc, "--wait=false"]).await?;
         self.kubectl(&["delete", "pod", &self.fleet.pod(TROUBLED)]).await.map(drop)
     }
 

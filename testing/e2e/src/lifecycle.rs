@@ -119,6 +119,7 @@ async fn the_group_is_stopped_without_exec(bank: &Bank<'_>) -> Result<()> {
 async fn a_member_loses_its_disk(bank: &Bank<'_>) -> Result<()> {
     let shell = &bank.shell;
     bank.renew_certificate().await?;
+    shell.run("kubectl annotate pvc firm-gamma -n firm igra.dev/confirm-delete=firm-gamma").await?;
     shell
         .run("kubectl delete pvc firm-gamma -n firm --wait=false; kubectl delete pod firm-gamma-0 -n firm")
         .await?;

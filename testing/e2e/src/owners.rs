@@ -73,6 +73,7 @@ async fn a_new_volume_needs_the_owners_file(stage: &Stage, shell: &Shell<'_>) ->
     stage.kubectl.remove_keys(GROUP, "bank-gamma").await?;
     shell.refused("igra restore keys-before/bank-gamma.yaml", "this key is not pinned to its owners").await?;
     shell.run("igra restore keys/bank-gamma.yaml").await?;
+    shell.run("kubectl annotate pvc bank-gamma -n bank igra.dev/confirm-delete=bank-gamma").await?;
     shell
         .run("kubectl delete pvc bank-gamma -n bank --wait=false; kubectl delete pod bank-gamma-0 -n bank")
         .await?;
