@@ -2,6 +2,7 @@
 //! forwarder, upgrades the operator, and deletes the group.
 
 mod origin;
+pub mod recreated;
 
 use std::fs;
 
@@ -35,7 +36,9 @@ pub async fn runs_its_companions(stage: &Stage) -> Result<String> {
     let _vault = transit::start(shell, &[(GROUP, "alpha,beta,gamma,delta")]).await?;
     let _s3 = S3::start(&stage.environment, &shell.folder).await?;
     let origin = Origin::with_exit(shell, payee, EXIT).await?;
-    follow_the_guide(shell, payee, &origin).await?;
+    let add_source =
+        |policy: String| policy.replace("  sources:\n", &format!("  sources:\n  - {}\n", origin.source));
+    follow_the_guide(shell, payee, true, add_source).await?;
     transit::all_are_wrapped(shell, 4).await?;
     progress.say("the sample is Ready, and has a backup");
     let fleet = &shell.fleet().await?;
@@ -58,32 +61,38 @@ pub async fn runs_its_companions(stage: &Stage) -> Result<String> {
         .to_owned())
 }
 
-async fn follow_the_guide(shell: &Shell<'_>, payee: &str, origin: &Origin) -> Result<()> {
+async fn follow_the_guide(
+    shell: &Shell<'_>,
+    payee: &str,
+    has_vault: bool,
+    edit_policy: impl FnOnce(String) -> String,
+) -> Result<()> {
+    let (login, vault) = if has_vault { (LOGIN, "--vault vault.yaml") } else { (":", "") };
+    let group = shell.group;
     let follow = async |heading| {
-        let commands = (shell.commands("guides/run-from-git.md", heading)?.replace("treasury", GROUP))
-            .replace("testnet-10", "simnet --storage 1Gi --no-passphrase --vault vault.yaml")
+        let commands = (shell.commands("guides/run-from-git.md", heading)?.replace("treasury", group))
+            .replace("testnet-10", &format!("simnet --storage 1Gi --no-passphrase {vault}"))
             .replace("policy sign", "policy sign --yes")
             .replace("policy confirm", "policy confirm --yes");
-        shell.run(&format!("{LOGIN}; PAYEE={payee}; BACKUPS={BUCKET}\n{commands}")).await
+        shell.run(&format!("{login}; PAYEE={payee}; BACKUPS={BUCKET}\n{commands}")).await
     };
     name_owners(shell, Some("24h")).await?;
     let sample = shell.stage.environment.samples.join("production");
     shell
         .run(&format!(
-            "cp -r {sample:?} .; sed -i s/treasury/mint/g production/*
-             openssl req -x509 -newkey rsa:2048 -nodes -keyout tls.key -out tls.crt -subj /CN=mint \
-               -addext subjectAltName=DNS:mint-api.mint -addext basicConstraints=critical,CA:FALSE"
+            "cp -r {sample:?} .; sed -i s/treasury/{group}/g production/*
+             openssl req -x509 -newkey rsa:2048 -nodes -keyout tls.key -out tls.crt -subj /CN={group} \
+               -addext subjectAltName=DNS:{group}-api.{group} -addext basicConstraints=critical,CA:FALSE"
         ))
         .await?;
     follow("1. Create the keys").await?;
-    shell.edit("production/mint-group.yaml", |spec| {
+    shell.edit(&format!("production/{group}-group.yaml"), |spec| {
         spec["depths"] = json!({"coin": 100, "deposit": 100, "settled": 100, "final": 300});
     })?;
     follow("2. Fill in the sample").await?;
 
     let policy = shell.folder.join("production/policy.yaml");
-    let unsigned =
-        fs::read_to_string(&policy)?.replace("  sources:\n", &format!("  sources:\n  - {}\n", origin.source));
+    let unsigned = edit_policy(fs::read_to_string(&policy)?);
     fs::write(&policy, &unsigned)?;
     follow("3. Sign the policy").await?;
     let signed = fs::read_to_string(&policy)?;

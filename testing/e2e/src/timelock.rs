@@ -27,8 +27,11 @@ async fn play(stage: &Stage) -> Result<String> {
     let is_in_force = "kubectl wait grouppolicy vault -n vault --for=condition=Programmed --timeout 3m";
     shell.run(&format!("kubectl apply -f looser.yaml; {is_in_force}")).await?;
     timelock_runs(shell, ["alpha", "beta"]).await?;
+    let status =
+        shell.run("kubectl exec -n vault vault-alpha-0 -- igra-signer policy status --output json").await?;
+    let newest = serde_json::from_str::<Value>(&status)?["signedPolicy"]["hash"].take();
     init_does_not_confirm_at_gamma(shell).await?;
-    shell.run("igra backup vault --to copy").await?;
+    shell.run("kubectl exec -n vault vault-alpha-0 -- igra-signer halt --reason thief; igra backup vault --to copy").await?;
     shell.run(&format!("kubectl apply -f {POLICY}; igra backup vault --to reverted")).await?;
     shell.lose_namespace().await?;
 
@@ -37,13 +40,9 @@ async fn play(stage: &Stage) -> Result<String> {
         .run("igra restore keys/vault-alpha.yaml; igra restore keys/vault-gamma.yaml; mv keys elsewhere")
         .await?;
     shell.refused(&RECOVER.replace("copy", "reverted"), "members enforced the policy").await?;
-    shell.refused(RECOVER, "a recovery would end this policy's timelock").await?;
+    shell.refused(RECOVER, "has not ended because of a halt").await?;
     // This backup knows nothing of the newer policy.
-    let recover = RECOVER.replace("copy", "before");
-    let advice = shell
-        .run(&format!("{recover} --policy looser.yaml 2>&1 | grep -Eo -- '--await-policy \\w+'"))
-        .await?;
-    let recover = format!("{recover} {}", advice.trim());
+    let recover = format!("{} --policy {POLICY} --await-policy {newest}", RECOVER.replace("copy", "before"));
     shell.kill_at(&recover, "apply it now").await?;
     let told = fs::read_to_string(shell.folder.join("killed.log"))?;
     ensure!(told.contains("suspended at the time of the backup: gamma"), "{told}");

@@ -8,11 +8,12 @@ use igra_group::{SOMPI_PER_KAS, Sompi};
 use serde_json::json;
 use tokio::{
     io::{AsyncBufReadExt, BufReader},
-    process::Command,
+    process::{Child, ChildStderr, Command},
     time::timeout,
 };
 
 const SAVED: &str = "new audit log entries";
+const DELIVERED: &str = "sent the saved veto or freeze";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn old_backups_give_way_to_new_ones_but_not_to_restarts_or_to_members_without_their_databases() {
@@ -22,25 +23,51 @@ async fn old_backups_give_way_to_new_ones_but_not_to_restarts_or_to_members_with
         let fleet = &mut testbed.fleet;
         write_manifests(fleet)?;
 
+        fleet.change_policy(|policy| policy.restrictions.guardians = vec!["desk".to_owned()])?;
+
         let first = back_up_until(fleet, "1h", &[SAVED]).await?;
         let restarted = back_up_until(fleet, "1h", &[SAVED]).await?;
         let repeated = back_up_until(fleet, "1s", &[SAVED, SAVED]).await?;
+        let before_loss = a_cancel_and_a_freeze_are_saved_at_once(fleet).await?;
         for signer in &mut fleet.signers {
             signer.kill().await?;
             fs::remove_dir_all(&signer.data_dir)?;
             fs::create_dir(&signer.data_dir)?;
         }
         fleet.start_signers()?;
-        let after_loss = back_up_until(fleet, "1s", &["left unchanged for `igra recover`"]).await?;
-        Ok([first, restarted, repeated, after_loss])
+        let after_loss =
+            back_up_until(fleet, "1s", &[DELIVERED, "left unchanged for `igra recover`"]).await?;
+        Ok([first, restarted, repeated, before_loss, after_loss])
     };
 
-    let [first, restarted, repeated, after_loss] =
+    let [first, restarted, repeated, before_loss, after_loss] =
         Testbed::run(&options, pending(), work).await.unwrap().unwrap();
 
     assert_eq!((first, restarted), (vec![1], vec![1, 2]));
     assert!(repeated[0] >= 3, "{repeated:?}");
-    assert_eq!(after_loss, repeated);
+    assert_eq!(after_loss, before_loss);
+}
+
+async fn a_cancel_and_a_freeze_are_saved_at_once(fleet: &Fleet) -> Result<Vec<u32>> {
+    let mut job = Job::start(fleet, "1h")?;
+    job.until(SAVED).await?;
+    fleet.signers[2].command(&["forbid", "--reason", "mistake", &"ab".repeat(32)]).await?;
+    job.until("1 request that was cancelled").await?;
+    job.until(SAVED).await?;
+
+    let freeze = format!(
+        "freeze --reason stolen --config alpha/config.yaml --access . --url {}",
+        fleet.signers[0].api.url()
+    );
+    let frozen = fleet.igra(&Vec::from_iter(freeze.split(' ')))?.output().await?;
+    ensure!(frozen.status.success(), "{}", String::from_utf8_lossy(&frozen.stderr));
+    let has_freeze = |it: fs::DirEntry| {
+        fs::read_to_string(it.path().join("backup.json")).is_ok_and(|text| text.contains("stolen"))
+    };
+    while !fs::read_dir(fleet.folder().join("saved/till"))?.flatten().any(has_freeze) {
+        job.until(SAVED).await?;
+    }
+    job.stop(fleet).await
 }
 
 fn write_manifests(fleet: &Fleet) -> Result<()> {
@@ -63,28 +90,50 @@ fn write_manifests(fleet: &Fleet) -> Result<()> {
 
 /// Kills the command when it has logged these texts, and returns the numbers of the backups.
 async fn back_up_until(fleet: &Fleet, every: &str, texts: &[&str]) -> Result<Vec<u32>> {
-    let mut igra = Command::new(signer_binary(None)?.with_file_name("igra"));
-    igra.args("backup --config SignerGroup --policy GroupPolicy --to saved --keep 1".split(' '));
-    igra.args(["--access", ".", "--member-cert", "tls.crt", "--every", every]);
-    for signer in &fleet.signers {
-        // The certificate lacks this name, as it may lack a pod's.
-        let url = format!("--url={}={}", signer.name, signer.api.url());
-        igra.arg(url.replace("127.0.0.1", "localhost"));
-    }
-    igra.current_dir(fleet.folder()).env_clear().stderr(Stdio::piped()).kill_on_drop(true);
-    let (mut igra, mut log) = (igra.spawn()?, String::new());
-    let mut stderr = BufReader::new(igra.stderr.take().unwrap());
+    let mut job = Job::start(fleet, every)?;
     for text in texts {
+        job.until(text).await?;
+    }
+    job.stop(fleet).await
+}
+
+struct Job {
+    igra: Child,
+    stderr: BufReader<ChildStderr>,
+    log: String,
+}
+
+impl Job {
+    fn start(fleet: &Fleet, every: &str) -> Result<Self> {
+        let mut igra = Command::new(signer_binary(None)?.with_file_name("igra"));
+        igra.args("backup --config SignerGroup --policy GroupPolicy --to saved --keep 1".split(' '));
+        igra.args(["--access", ".", "--member-cert", "tls.crt", "--every", every]);
+        for signer in &fleet.signers {
+            // The certificate lacks this name, as it may lack a pod's.
+            let url = format!("--url={}={}", signer.name, signer.api.url());
+            igra.arg(url.replace("127.0.0.1", "localhost"));
+        }
+        igra.current_dir(fleet.folder()).env_clear().stderr(Stdio::piped()).kill_on_drop(true);
+        let mut igra = igra.spawn()?;
+        Ok(Self { stderr: BufReader::new(igra.stderr.take().unwrap()), igra, log: String::new() })
+    }
+
+    async fn until(&mut self, text: &str) -> Result<()> {
+        let Self { stderr, log, .. } = self;
         let start = log.len();
         while !log[start..].contains(text) {
-            let read = timeout(Duration::from_secs(200), stderr.read_line(&mut log)).await;
+            let read = timeout(Duration::from_secs(200), stderr.read_line(log)).await;
             ensure!(matches!(read, Ok(Ok(1..))) && log.lines().count() < 500, "no {text:?} in:\n{log}");
         }
+        Ok(())
     }
-    igra.kill().await?;
-    let folders = fs::read_dir(fleet.folder().join("saved/till"))?.flatten();
-    let mut numbers: Vec<u32> =
-        folders.filter_map(|it| it.file_name().to_str()?.split_once('-')?.0.parse().ok()).collect();
-    numbers.sort_unstable();
-    Ok(numbers)
+
+    async fn stop(mut self, fleet: &Fleet) -> Result<Vec<u32>> {
+        self.igra.kill().await?;
+        let folders = fs::read_dir(fleet.folder().join("saved/till"))?.flatten();
+        let mut numbers: Vec<u32> =
+            folders.filter_map(|it| it.file_name().to_str()?.split_once('-')?.0.parse().ok()).collect();
+        numbers.sort_unstable();
+        Ok(numbers)
+    }
 }
