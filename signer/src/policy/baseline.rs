@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use igra_core::{Coordinator, Input, PolicySignature};
 use igra_group::Digest;
 
-use super::{Rules, owners::Pinned};
-use crate::{chain::Node, events::Verifier};
+use super::{Rules, Signed, owners::Pinned};
+use crate::{chain::Node, events::Verifier, log::in_one_line};
 
 /// What the loop of a member with owners knows of its two policies.
 pub(crate) struct BothPolicies {
@@ -37,6 +37,15 @@ impl BothPolicies {
             newest.nodes.contains(url) && nodes.as_ref().is_none_or(|nodes| nodes.contains(url))
         });
         true
+    }
+
+    /// The input that makes an earlier policy of the owners the baseline.
+    pub(crate) fn previous(&self, newest: Digest, file: &str) -> Result<Input, String> {
+        let rules =
+            self.pinned.read("the previous policy".as_ref(), file).map_err(|error| in_one_line(&error))?;
+        let Signed { signature, file, .. } =
+            rules.signed.expect("a pinned member reads only signed policies");
+        Ok(Input::PreviousPolicy { newest, signature, file, rules: rules.policy })
     }
 
     /// Marks an event that the baseline proves too, if the core needs to know that.

@@ -58,8 +58,12 @@ impl Pinned {
 
     /// The rules of a policy from the store.
     pub(crate) fn stored(&self, file: &str) -> Result<Rules, PolicyError> {
-        let signed = self.admit(STORED.as_ref(), file.as_bytes(), None)?;
-        self.rules(STORED.as_ref(), &signed, file.as_bytes())
+        self.read(STORED.as_ref(), file)
+    }
+
+    /// The rules of any policy that the owners signed for this group. The name is for errors.
+    pub(super) fn read(&self, name: &Path, file: &str) -> Result<Rules, PolicyError> {
+        self.rules(name, &self.admit(name, file.as_bytes(), None)?, file.as_bytes())
     }
 
     /// The verifier of the baseline, and the nodes that it names. It only narrows what the newest policy allows, so its

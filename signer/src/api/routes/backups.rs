@@ -17,5 +17,8 @@ pub(crate) async fn note(State(api): State<Api>) -> Result<Json<LastBackup>, Api
 }
 
 pub(crate) async fn last(State(api): State<Api>) -> Result<Json<LastBackup>, ApiError> {
-    Ok(Json(LastBackup::new(api.handle.last_backup(false).await?)))
+    let mut last = LastBackup::new(api.handle.last_backup(false).await?);
+    let (revision, previous_policy) = api.handle.backup_state().await?;
+    (last.revision, last.previous_policy) = (Some(revision), previous_policy);
+    Ok(Json(last))
 }

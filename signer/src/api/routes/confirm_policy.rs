@@ -11,18 +11,36 @@ use super::{
 };
 use crate::api::error::ApiError;
 
+/// A body may hold a policy, which can fill a ConfigMap.
+pub(super) const MAX_BODY_BYTES: usize = 2 * 1024 * 1024;
+
 /// The administrator vouches that the owners have signed no later policy than this one.
 pub async fn confirm(Admitted { api, caller, body }: Admitted) -> Result<Json<GroupAnswer>, ApiError> {
-    let PolicyConfirmation { hash, end_delay, reason, .. } =
+    let PolicyConfirmation { hash, end_delay, reason, previous, .. } =
         read(&body, "{\"hash\": \"…\", \"reason\": \"…\"}")?;
     let reason = with_caller(caller.as_deref(), &reason)?;
-    let input = Input::ConfirmPolicy { hash, ends_delay: end_delay, reason };
-    let refusal = match api.handle.order(input).await? {
-        // Giving the same order twice is not an error.
-        Ok(()) | Err(Ignored::Duplicate) => return group_after_order(&api).await,
-        Err(why) => why,
-    };
+    // This comes first, so that the newest policy is never confirmed without its timelock.
+    if let Some(file) = previous {
+        let input = api.handle.read_previous_policy(hash, file).await?;
+        let input = input.map_err(|why| ApiError::malformed(why).with("field", "previous"))?;
+        if let Some(refusal) = refusal(api.handle.order(input).await?) {
+            return Err(refusal);
+        }
+    }
+    match refusal(api.handle.order(Input::ConfirmPolicy { hash, ends_delay: end_delay, reason }).await?) {
+        Some(refusal) => Err(refusal),
+        None => group_after_order(&api).await,
+    }
+}
+
+fn refusal(outcome: Result<(), Ignored>) -> Option<ApiError> {
+    let refusal = outcome.err()?;
     let message = match refusal {
+        // Giving the same order twice is not an error.
+        Ignored::Duplicate => return None,
+        Ignored::Mismatch => {
+            "the previous policy must be older than the newest one, and its owners must have a timelock"
+        }
         Ignored::OtherPolicy => {
             "this member has a different policy: give it the owners' latest \
              signed-policy.yaml, and confirm again"
@@ -37,5 +55,5 @@ pub async fn confirm(Admitted { api, caller, body }: Admitted) -> Result<Json<Gr
         }
         _ => "this member's key is not pinned to owners, so there is nothing to confirm",
     };
-    Err(ApiError::nothing_to_do(&refusal, message))
+    Some(ApiError::nothing_to_do(&refusal, message))
 }
