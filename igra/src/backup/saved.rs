@@ -57,6 +57,9 @@ pub struct About {
     /// The signed policies that the members followed. They may have refused the GroupPolicy in the cluster.
     #[serde(default)]
     pub policies: Vec<Followed>,
+    /// The `signed-policy.yaml` of each baseline in `policies`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub previous_policies: Vec<String>,
 }
 
 /// The signed policy that one member followed.
@@ -122,6 +125,23 @@ pub async fn delete(place: &Place, name: &str) -> Result<()> {
         place.delete(&format!("{name}/{file}")).await?;
     }
     Ok(())
+}
+
+impl Followed {
+    pub fn is_kept_by_halt(&self) -> bool {
+        self.halted && self.delayed_until.is_some()
+    }
+
+    /// The last policy whose timelock would have ended at this member by now.
+    pub fn settled(&self, now: u64) -> Option<Digest> {
+        let runs = self.is_kept_by_halt() || self.delayed_until.is_some_and(|end| now < end);
+        if runs { self.baseline } else { Some(self.hash) }
+    }
+}
+
+/// The policy that most members name, so that a dishonest one cannot choose it.
+pub fn most_named(hashes: impl Iterator<Item = Digest> + Clone) -> Option<Digest> {
+    hashes.clone().max_by_key(|hash| hashes.clone().filter(|other| other == hash).count())
 }
 
 impl Saved {

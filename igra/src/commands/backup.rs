@@ -1,10 +1,12 @@
 //! `igra backup`: saves a group's resources, history, stops and audit logs. It reads no Secret.
 
 mod audit;
+mod changes;
 mod repeat;
 mod reserves;
 mod schedule;
 mod source;
+mod timelock;
 
 use std::{collections::BTreeMap, fs, net::SocketAddr, num::NonZeroUsize, path::PathBuf, time::Duration};
 
@@ -18,9 +20,12 @@ use igra_crds::ConditionType;
 use igra_group::{Digest, Group};
 use serde_json::{Value, json};
 
-use self::source::{FileFlags, Source};
+use self::{
+    changes::Seen,
+    source::{FileFlags, Source},
+};
 use crate::{
-    backup::{About, Damaged, Followed, History, Hold, Place, Saved, history, hold, place, saved},
+    backup::{About, Damaged, History, Hold, Place, Saved, history, hold, is_needless_stop, place, saved},
     cluster::{ClusterFlags, GroupName},
     connect::{Signer, group_view},
     service::members::members_needed,
@@ -53,7 +58,8 @@ pub struct BackUp {
     /// A file with an API token that has the read role [default: your own token]
     #[arg(long, value_name = "FILE", conflicts_with = "schedule")]
     token_file: Option<PathBuf>,
-    /// Keep running, and save a backup after each such pause. The operator runs this for spec.backup
+    /// Keep running, and save a backup after each such pause, and after each cancel, veto, freeze, halt or policy
+    /// change. The operator runs this for spec.backup
     #[arg(long, value_name = "TIME", conflicts_with = "schedule")]
     every: Option<humantime::Duration>,
     /// Serve /metrics, /health/live and /health/ready at this address
@@ -73,6 +79,7 @@ pub struct BackUp {
 #[derive(Default)]
 struct Attempt {
     has_written: bool,
+    seen: Option<Seen>,
 }
 
 impl BackUp {
@@ -87,9 +94,7 @@ impl BackUp {
             return self.schedule.set_up(&cluster, &group, (&self.to, self.keep), self.output).await;
         }
         match self.every {
-            Some(interval) => {
-                repeat::every(*interval, self.metrics, async |attempt| self.back_up(attempt).await).await
-            }
+            Some(interval) => repeat::every(*interval, self.metrics, &self).await,
             None => self.back_up(&mut Attempt::default()).await,
         }
     }
@@ -110,7 +115,12 @@ impl BackUp {
     }
 
     async fn back_up(&self, attempt: &mut Attempt) -> Result<()> {
-        let source = self.source().await?;
+        let policy_file = self.files.policy_file();
+        let mut source = self.source().await?;
+        if self.every.is_some() {
+            attempt.seen =
+                Some(Seen { policy_file, revisions: changes::revisions(&mut source.signers).await });
+        }
         if place::bucket_of(&self.to)?.is_none() {
             fs::create_dir_all(&self.to)
                 .with_context(|| format!("could not create the directory {}", self.to))?;
@@ -136,7 +146,7 @@ impl BackUp {
         attempt: &mut Attempt,
         progress: &Progress,
     ) -> Result<(Saved, u64)> {
-        let Source { wallet, manifest, policy, mut signers, .. } = source;
+        let Source { name: group, wallet, manifest, policy, mut signers } = source;
         let members = Vec::from_iter(signers.iter().map(|signer| signer.member.clone()));
         let names = saved::names(place).await?;
         let earlier = earlier(&wallet, place, &names, &members, progress).await?;
@@ -150,31 +160,47 @@ impl BackUp {
                 view.member
             );
         }
+        let before = earlier.as_ref().map(|it| &it.about);
+        if let Some(before) = before.filter(|_| self.every.is_some()) {
+            let deliveries = signers.iter_mut().zip(&views);
+            join_all(deliveries.map(|(signer, view)| deliver(&before.stops, signer, view, progress))).await;
+        }
+        let forgotten = before.filter(|_| views.iter().all(awaits_recovery));
         // Declared backups start by themselves wherever the SignerGroup is applied.
         ensure!(
-            !(self.every.is_some() && earlier.is_some() && views.iter().all(awaits_recovery)),
+            self.every.is_none() || forgotten.is_none(),
             "every member may have lost its database, so the backups in {place} are left unchanged for `igra \
-             recover`. Backups resume when a member is recovered: `igra status` shows what each waits for"
+             recover`. Run: igra recover {group} --from {}",
+            self.to
         );
         let known = earlier.as_ref().map(|it| &it.history);
         let (history, told) = history::gather((wallet.id(), enough), &mut signers, known, progress).await?;
         let halt = |it: &GroupAnswer| Some((it.member.clone(), it.halt.as_ref()?.text.clone()));
+        let is_held =
+            |it: &GroupAnswer| Hold::of(it).is_some() || Hold::AwaitsRepeatedCancels.is_only_halt_of(it);
+        let mut halts = forgotten.map(|it| it.halts.clone()).unwrap_or_default();
+        halts.extend(views.iter().filter(|it| !is_held(it)).filter_map(halt));
+        let followed = before.map(|it| (it.policies.as_slice(), it.time)).unwrap_or_default();
+        let policies = timelock::followed(&views, followed, time);
+        let files = before.map(|it| it.previous_policies.as_slice()).unwrap_or_default();
+        let previous_policies = timelock::previous_policies(&wallet, &policies, &mut signers, files).await;
         let about = About {
             format: saved::FORMAT,
             name: saved::next_name(&names),
             time,
-            cancels_until: if told.len() >= enough {
+            cancels_until: if told.len() >= enough && forgotten.is_none() {
                 time
             } else {
-                earlier.as_ref().map_or(0, |it| it.about.cancels_until)
+                before.map_or(0, |it| it.cancels_until)
             },
             before_move: hold::all_wait(&views),
             daa_score: views.iter().map(|it| it.virtual_daa).max().unwrap_or(0),
             group_id: wallet.id(),
             address: wallet.wallet().address().to_string(),
             stops: stops(&views, earlier.as_ref(), &policy, &history)?,
-            halts: views.iter().filter(|it| Hold::of(it).is_none()).filter_map(halt).collect(),
-            policies: views.iter().filter_map(followed).collect(),
+            halts,
+            policies,
+            previous_policies,
             members,
         };
         let saved = Saved { about, group: manifest, policy, history };
@@ -249,8 +275,8 @@ async fn earlier(
     Ok(None)
 }
 
-/// The backups that a new one makes needless. Restarts and retries come faster than the interval, so they would push out
-/// the old backups if only the number counted.
+/// The backups that a new one makes needless. Changes, restarts and retries come faster than the interval, so they
+/// would push out the old backups if only the number counted. So the first backup of each hour stays for its time.
 fn surplus(
     names: &[String],
     keep: NonZeroUsize,
@@ -258,10 +284,12 @@ fn surplus(
     now: u64,
 ) -> impl Iterator<Item = &String> {
     let kept_since = every.map(|every| now.saturating_sub(every.as_secs().saturating_mul(keep.get() as u64)));
-    names
-        .iter()
-        .skip(keep.get() - 1)
-        .filter(move |name| kept_since.is_none() || saved::time_of(name) <= kept_since)
+    let period = every.map_or(1, |every| every.as_secs().clamp(1, 3_600));
+    let slot = move |at: usize| Some(saved::time_of(names.get(at)?)? / period);
+    let is_needless = move |at: &usize| {
+        kept_since.is_none() || saved::time_of(&names[*at]) <= kept_since || slot(*at) == slot(at + 1)
+    };
+    (keep.get() - 1..names.len()).filter(is_needless).map(move |at| &names[at])
 }
 
 /// Whether a member may know less than the newest backup. A backup of such members alone would hide a running timelock
@@ -275,15 +303,23 @@ fn awaits_recovery(view: &GroupAnswer) -> bool {
         || looks_new && !holds.iter().any(|hold| hold.was_lifted_at(view))
 }
 
-fn followed(view: &GroupAnswer) -> Option<Followed> {
-    let policy = view.signed_policy.as_ref().filter(|it| group_view::knows_timelock(it))?;
-    let delayed_until = policy.delayed_until.map(|until| until.0);
-    Some(Followed {
-        hash: policy.signature.hash,
-        baseline: policy.baseline,
-        delayed_until,
-        halted: view.halt.is_some(),
-    })
+/// Gives a member the saved stops that it lacks. It refuses those that its policy has lifted.
+async fn deliver(saved: &[StopView], signer: &mut Signer, view: &GroupAnswer, progress: &Progress) {
+    for stop in saved.iter().filter(|stop| view.stops.iter().all(|known| known.hash != stop.hash)) {
+        let sent = signer.call(routes::RULE, &stop.ruling).await;
+        let (member, hash) = (&signer.member, stop.hash);
+        match sent {
+            Ok(_) => progress.done(format!("sent the saved veto or freeze {hash} to {member}")),
+            Err(error) if error.downcast_ref().is_some_and(is_needless_stop) => {}
+            Err(error) => {
+                progress.warn(format!(
+                    "could not send the saved veto or freeze {hash} to {member}: {}",
+                    in_words(&error)
+                ));
+                return;
+            }
+        }
+    }
 }
 
 /// The stops of the members, and those of the earlier backup that still hold.
@@ -346,7 +382,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn retries_push_out_no_backup_before_its_time() {
+    fn frequent_backups_do_not_push_out_the_first_of_each_hour() {
         let names = [
             "4-19700101T025900.000Z",
             "3-19700101T025800.000Z",
@@ -354,9 +390,14 @@ mod tests {
             "1-19700101T010000.500Z",
         ]
         .map(str::to_owned);
-        let deleted = |every| surplus(&names, NonZeroUsize::new(2).unwrap(), every, 3 * 3_600).count();
+        let deleted = |every| {
+            String::from_iter(
+                surplus(&names, NonZeroUsize::new(2).unwrap(), every, 3 * 3_600).map(|it| &it[..1]),
+            )
+        };
+        let hours = |count: u64| Some(Duration::from_secs(count * 3_600));
 
-        assert_eq!([None, Some(Duration::from_secs(3_600))].map(deleted), [3, 1]);
+        assert_eq!([None, hours(1), hours(1_000)].map(deleted), ["321", "31", "3"]);
     }
 
     #[test]

@@ -1,15 +1,15 @@
 //! `igra backup --every`: saves backups until it is stopped, and reports whether the last one succeeded.
 
-use std::{net::SocketAddr, time::Duration};
+use std::{future::pending, net::SocketAddr, time::Duration};
 
 use anyhow::{Context, Result, ensure};
 use prometheus::{Registry, register_int_counter_with_registry, register_int_gauge_with_registry};
 use tokio::{
     signal::unix::{SignalKind, signal},
-    time::{sleep, timeout},
+    time::{Instant, sleep, timeout},
 };
 
-use super::{Attempt, LONGEST_RUN};
+use super::{Attempt, BackUp, LONGEST_RUN};
 use crate::{
     health,
     terminal::{Progress, in_words, now},
@@ -17,27 +17,27 @@ use crate::{
 
 const FIRST_RETRY: Duration = Duration::from_secs(5);
 const LATEST_RETRY: Duration = Duration::from_secs(60);
+/// Changes start this many backups without a pause, and then one in each `SPACING`.
+const BURST: u32 = 10;
+const SPACING: Duration = Duration::from_secs(60);
 
-pub async fn every(
-    interval: Duration,
-    listen: Option<SocketAddr>,
-    back_up: impl AsyncFn(&mut Attempt) -> Result<()>,
-) -> Result<()> {
+/// Limits the rate of the backups that changes start.
+struct Allowance {
+    full_at: Instant,
+}
+
+pub async fn every(interval: Duration, listen: Option<SocketAddr>, command: &BackUp) -> Result<()> {
     ensure!(interval >= Duration::from_secs(1), "--every must be at least 1s");
     let mut terminated = signal(SignalKind::terminate())?;
     // A backup counts only when its last file is written, so any moment is good for the end.
     tokio::select! {
-        failed = repeat(interval, listen, back_up) => failed,
+        failed = repeat(interval, listen, command) => failed,
         _ = terminated.recv() => Ok(()),
     }
 }
 
 /// Returns only if it cannot start.
-async fn repeat(
-    interval: Duration,
-    listen: Option<SocketAddr>,
-    back_up: impl AsyncFn(&mut Attempt) -> Result<()>,
-) -> Result<()> {
+async fn repeat(interval: Duration, listen: Option<SocketAddr>, command: &BackUp) -> Result<()> {
     let registry = Registry::new();
     let failed = register_int_counter_with_registry!(
         "igra_backup_failures_total",
@@ -51,10 +51,12 @@ async fn repeat(
     )?;
     let failure = health::serve(listen, registry, "the first backup is running").await?;
     let mut pause = Duration::ZERO;
+    let mut allowance = Allowance { full_at: Instant::now() };
     loop {
         let was_healthy = failure.borrow().is_none();
         let mut attempt = Attempt::default();
-        let result = timeout(LONGEST_RUN, back_up(&mut attempt)).await.context("it took too long").flatten();
+        let result =
+            timeout(LONGEST_RUN, command.back_up(&mut attempt)).await.context("it took too long").flatten();
         let cause = result.err().map(|error| format!("the last backup has failed: {}", in_words(&error)));
         if let Some(cause) = &cause {
             Progress::new().warn(cause);
@@ -66,7 +68,27 @@ async fn repeat(
             pause = interval;
         }
         failure.send_replace(cause);
-        sleep(pause).await;
+        let changed = async {
+            sleep(allowance.pause(Instant::now())).await;
+            match &attempt.seen {
+                Some(seen) => seen.until_outdated(command).await,
+                None => pending::<()>().await,
+            }
+        };
+        let has_changed = timeout(pause, changed).await.is_ok();
+        if has_changed {
+            allowance.spend(Instant::now());
+        }
+    }
+}
+
+impl Allowance {
+    fn pause(&self, now: Instant) -> Duration {
+        self.full_at.saturating_duration_since(now + SPACING * (BURST - 1))
+    }
+
+    fn spend(&mut self, now: Instant) {
+        self.full_at = self.full_at.max(now) + SPACING;
     }
 }
 
@@ -78,6 +100,21 @@ fn until_retry(last: Duration, interval: Duration, has_written: bool) -> Duratio
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn endless_changes_start_one_backup_a_minute_after_a_burst() {
+        let mut now = Instant::now();
+        let mut allowance = Allowance { full_at: now };
+
+        let pauses: [u64; 12] = std::array::from_fn(|_| {
+            let pause = allowance.pause(now);
+            now += pause;
+            allowance.spend(now);
+            pause.as_secs()
+        });
+
+        assert_eq!(pauses, [0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 60, 60]);
+    }
 
     #[test]
     fn retries_that_fill_the_bucket_slow_down_to_the_interval() {

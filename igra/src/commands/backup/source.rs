@@ -47,6 +47,10 @@ pub struct Source {
 }
 
 impl FileFlags {
+    pub fn policy_file(&self) -> Option<Vec<u8>> {
+        fs::read(self.policy.as_ref()?).ok()
+    }
+
     /// `None` without `--config`.
     pub async fn source(&self) -> Result<Option<Source>> {
         let urls = self.urls.resolve()?;
