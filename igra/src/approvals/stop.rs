@@ -52,10 +52,8 @@ impl StopFlags {
         ensure!(says.is_well_formed(), "--reason must be a single line of 1 to {MAX_REASON_BYTES} bytes");
         let ruling = contact.sign(says, &self.key_file)?;
         let hash = ruling.says.hash(contact.group.id());
-        progress.done(format!(
-            "{} accepted the veto or freeze {hash}",
-            contact.send(&ruling, progress).await?.join(", ")
-        ));
+        let mut accepted = contact.send(&ruling, progress).await?;
+        progress.done(format!("{} accepted the veto or freeze {hash}", accepted.join(", ")));
         let began = Instant::now();
         let stop = loop {
             let stops = contact.stops(UnixSeconds(0), Some(&ruling)).await.context(
@@ -76,6 +74,15 @@ impl StopFlags {
         if self.output == Output::Json {
             println!("{}", json!(stop));
         }
+        accepted.retain(|name| contact.group.index_by_name(name).is_some() && !stop.members.contains(name));
+        ensure!(
+            stop.sure || accepted.is_empty(),
+            "{}. It is stored at {}, but a member confirms it only once its own policy is confirmed, for \
+             example by `igra recover`. Do not send it to them again: `igra held` shows when it is binding. If \
+             no recovery is under way, ask the members' administrators to halt them",
+            stop.standing(),
+            accepted.join(", ")
+        );
         let advice =
             "Run this command again against the other members, or ask their administrators to halt them";
         ensure!(stop.sure, "{}. {advice}", stop.standing());

@@ -2,8 +2,8 @@
 //!
 //! Each step looks at what is there, so the command can be run again after any interruption.
 
-mod companions;
 mod keys;
+mod needs;
 mod plan;
 mod requests;
 mod steps;
@@ -11,16 +11,22 @@ mod timelock;
 
 use std::path::PathBuf;
 
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Context, Result, ensure};
 use clap::Args;
 use futures::future::join_all;
-use igra_crds::{SignerGroup, convert::group_of};
+use igra_api::Intervention;
+use igra_config::SignedPolicy;
+use igra_core::InterventionKind;
+use igra_crds::{
+    SignerGroup,
+    convert::{group_of, local_nodes},
+};
 use igra_group::Digest;
 use serde_json::{Value, json};
 
 use self::{keys::KeyBackups, plan::Plan, steps::Recovery, timelock::Candidate};
 use crate::{
-    backup::Place,
+    backup::{Hold, Place},
     cluster::{Cluster, ClusterFlags, GroupName, Mark},
     connect::PodExec,
     keys::{Passphrase, Wrapping},
@@ -35,7 +41,11 @@ pub const EXAMPLES: &str = "Examples:
 Install the operator first, and make sure that the old members are not running anywhere. The command verifies the
 backup before it changes anything. The members stay halted until you confirm that every cancel, veto and freeze since
 the backup has been repeated. They then sweep all funds to the group's own address, which takes an hour on mainnet.
-If the command is interrupted, run it again.";
+A timelock that may still be running restarts. The command also works on a group that Git has already recreated. If it
+is interrupted, run it again.";
+
+/// The members record this with each admin command, followed by the backup's name.
+const REASON: &str = "igra recover, from the backup";
 
 #[derive(Args, Debug)]
 pub struct Recover {
@@ -94,7 +104,9 @@ impl Recover {
         let chosen = plan::choose(&place, self.at.as_deref(), &keys).await?;
         progress.done(format!("the backup {} is intact and has a valid signature", chosen.0.about.name));
         let cluster = self.target.connect(&name).await?;
-        let mut plan = Plan::make(chosen, &cluster, self.patch.as_ref(), self.policy.as_deref()).await?;
+        let mut plan =
+            Plan::make(chosen, &cluster, self.patch.as_ref(), self.policy.as_deref(), self.await_policy)
+                .await?;
         let owners = plan.signed.as_ref().map(|signed| signed.binding().owners);
         ensure!(
             owners.is_some() || self.await_policy.is_none(),
@@ -104,7 +116,12 @@ impl Recover {
         let restored = keys.open(&cluster, &plan.group, owners, &self.passphrase, &self.wrapping).await?;
         plan.declare_vault(&restored.vault)?;
         check_quorum(&plan.group, &restored.members)?;
-        self.check_policy(&cluster, &plan, &restored.members).await?;
+        needs::check(&cluster, &plan.group, &restored.members).await?;
+        plan.previous = match self.previous_policy(&plan) {
+            Ok(previous) => previous,
+            Err(_) if was_confirmed_by_recovery(&cluster, &plan, &restored.members).await => None,
+            Err(error) => return Err(error),
+        };
         let needed = needed_but_suspended(&plan, &restored.members)?;
         plan.show();
         if !needed.is_empty() {
@@ -115,7 +132,8 @@ impl Recover {
             confirm::ask("Start them too?", self.yes)?;
             plan.resume(&needed);
         }
-        let question = match (owners, self.await_policy) {
+        let hash = plan.signed.as_ref().map(SignedPolicy::hash);
+        let question = match (owners, self.await_policy.filter(|awaited| Some(*awaited) != hash)) {
             (Some(_), None) => QUESTION,
             (Some(_), Some(_)) => "Was this the owners' policy before the newer one that you will apply?",
             (None, _) => "Is this the policy that the group should enforce?",
@@ -127,12 +145,13 @@ impl Recover {
         confirm::ask("Are you sure that the old members are not running anywhere else?", self.yes)?;
 
         let (about, progress) = (&plan.saved.about, &Progress::new());
-        let reason = format!("igra recover, from the backup {}", about.name);
+        let reason = format!("{REASON} {}", about.name);
         let recovery = Recovery {
             cluster: &cluster,
             plan: &plan,
             reason,
             newest_policy: self.await_policy,
+            ends_delay: self.end_delay,
             timeout: *self.timeout,
             progress,
         };
@@ -142,14 +161,12 @@ impl Recover {
         let has_moved = tokio::join!(recovery.give_history(&members), ids).0?;
         recovery.lift_halts(&members, self.yes).await?;
         let has_moved = has_moved?;
-        if !has_moved && !about.before_move {
-            recovery.wait(&members).await?;
-        }
+        let is_frozen = !has_moved && !about.before_move && recovery.wait(&members).await?;
         let members = Vec::from_iter(members.iter().map(|it| &it.member));
         match self.output {
             Output::Json => println!(
                 "{}",
-                json!({"namespace": cluster.namespace, "group": name, "address": about.address, "backup": about.name, "members": members, "halted": about.before_move})
+                json!({"namespace": cluster.namespace, "group": name, "address": about.address, "backup": about.name, "members": members, "halted": about.before_move, "frozen": is_frozen})
             ),
             Output::Text if about.before_move => println!(
                 "
@@ -171,17 +188,13 @@ Next:
                 if spec.backup.is_none() {
                     println!("- Schedule backups again: see igra backup --help.");
                 }
-                if let Some(step) = companions::secrets_to_create(&plan.group) {
+                for step in needs::of_companions(&cluster, &plan.group, has_new_tokens).await? {
                     println!("- {step}");
                 }
-                if let Some(job) = &spec.reserve {
-                    println!(
-                        "- Put the refill key into the Secret {}, as refill.key. Until then, an owner can run \
-                         `igra reserve refill`.",
-                        job.key_secret_ref.name
-                    );
+                if is_frozen {
+                    println!("- The group is frozen. When the cause is fixed, lift the freeze: see igra held --group {name}");
                 }
-                println!("- Resend open requests with the same ids.");
+                println!("- When `igra status {name}` shows that the group is ready, resend open requests with the same ids.");
                 if has_new_tokens {
                     println!(
                         "- Only your own tokens work. Grant people and applications access again: see igra \
@@ -193,27 +206,54 @@ Next:
         Ok(())
     }
 
-    /// Members that an earlier run has confirmed keep their timelock themselves.
-    async fn check_policy(&self, cluster: &Cluster, plan: &Plan, with_keys: &[String]) -> Result<()> {
-        let Some(signed) = &plan.signed else { return Ok(()) };
-        let starting = with_keys.iter().filter(|name| !stays_suspended(&plan.group, name));
-        let members = starting.map(|name| PodExec::new(cluster, &plan.group, name));
-        let is_confirmed = async |member: PodExec| {
-            let view = member.status("policy").await;
-            view.is_ok_and(|view| view.signed_policy.is_some_and(|policy| policy.confirmed))
-        };
-        if plan.new_group.is_none() && !join_all(members.map(is_confirmed)).await.contains(&false) {
-            return Ok(());
-        }
-        let (policy, followed) = (Candidate::new(signed, self.policy.is_some()), &plan.saved.about.policies);
+    /// The policy with which the timelock restarts, if it may still run. Fails if the recovery would shorten it.
+    fn previous_policy(&self, plan: &Plan) -> Result<Option<SignedPolicy>> {
+        let Some(signed) = &plan.signed else { return Ok(None) };
+        let (followed, now) = (&plan.saved.about.policies, now());
+        let older = |hash: Digest| plan.older.iter().find(|old| old.hash() == hash);
+        let is_awaited = self.await_policy == Some(signed.hash());
+        let is_newest = !followed.is_empty()
+            && followed.iter().all(|it| it.hash == signed.hash() || older(it.hash).is_some());
+        let policy = Candidate::new(signed, self.policy.is_some() || is_awaited || is_newest);
         policy.check_is_followed(followed)?;
-        match policy.running_timelock((followed, plan.saved.about.time), now()) {
-            Some(why) if !self.end_delay => bail!(why),
-            Some(_) => Progress::new().warn("this recovery ends the timelock of the policy"),
-            None => {}
+        let Some(why) = policy.running_timelock((followed, plan.saved.about.time), now) else {
+            return Ok(None);
+        };
+        if self.end_delay {
+            Progress::new().warn("this recovery ends the timelock of the policy");
+            return Ok(None);
         }
-        Ok(())
+        let previous =
+            policy.previous(followed, now).map_or(plan.older.first().filter(|_| is_awaited), older);
+        let previous = previous.filter(|_| is_awaited || !policy.is_kept_by_halt(followed)).context(why)?;
+        let allowed = &previous.binding().nodes;
+        let has_node = |(key, urls): (&str, &[String])| {
+            allowed.get(key).is_some_and(|it| urls.iter().any(|url| it.contains(url)))
+        };
+        ensure!(
+            local_nodes(&plan.group.spec).all(has_node),
+            "during the timelock, each member needs a Kaspa node that the previous policy names too. Provide \
+             such a node, or add --end-delay to apply the policy's looser rules immediately"
+        );
+        Ok(Some(previous.clone()))
     }
+}
+
+/// Whether an earlier run has settled the policy of all members. `igra policy confirm` does not count, because it knows
+/// nothing of the backup.
+async fn was_confirmed_by_recovery(cluster: &Cluster, plan: &Plan, with_keys: &[String]) -> bool {
+    let is_confirmed = async |member: PodExec| {
+        let (policy, past) = (member.status("policy").await, member.status("quarantine").await);
+        let is_ours =
+            |it: &Intervention| it.kind == InterventionKind::PolicyConfirmed && it.reason.contains(REASON);
+        policy.is_ok_and(|view| view.signed_policy.is_some_and(|policy| policy.confirmed))
+            && past.is_ok_and(|view| {
+                view.interventions.iter().any(is_ours) || Hold::AwaitsRepeatedCancels.was_lifted_at(&view)
+            })
+    };
+    let starting = with_keys.iter().filter(|name| !stays_suspended(&plan.group, name));
+    let members = starting.map(|name| PodExec::new(cluster, &plan.group, name));
+    plan.new_group.is_none() && !join_all(members.map(is_confirmed)).await.contains(&false)
 }
 
 /// The members with keys that a person had suspended, if there is no quorum without them.

@@ -20,7 +20,10 @@ pub const EXAMPLES: &str = "Examples:
 
 A member that is pinned to owners signs nothing after it gets a new PVC or enters quarantine, until you confirm its
 policy. Get the file from the owners, not from the cluster, where someone may have applied an old policy. You need
-permission to exec into the members' pods.";
+permission to exec into the members' pods.
+
+If all members have lost their PVCs, run `igra recover` instead. It also restores cancels, vetoes, freezes and the
+timelock.";
 
 #[derive(Args, Debug)]
 pub struct Confirm {

@@ -8,6 +8,7 @@ use igra_crds::{
     GroupPolicy, SignerGroup, SignerGroupSpec,
     convert::{group_of, local_nodes, rules_as_signed, signed_policy},
 };
+use igra_group::Digest;
 use kube::{Api, ResourceExt, api::ListParams};
 use serde_json::{Value, json};
 
@@ -26,6 +27,10 @@ pub struct Plan {
     made_by: String,
     pub group: SignerGroup,
     pub signed: Option<SignedPolicy>,
+    /// The policies in the backup and in `--policy` that the same owners signed before that one.
+    pub older: Vec<SignedPolicy>,
+    /// The one of them with which the timelock restarts.
+    pub previous: Option<SignedPolicy>,
     rules: PolicyFile,
     /// The resources that the cluster lacks.
     pub new_group: Option<Value>,
@@ -62,6 +67,7 @@ impl Plan {
         cluster: &Cluster,
         patch: Option<&Value>,
         policy_file: Option<&Path>,
+        awaited: Option<Digest>,
     ) -> Result<Self> {
         let mut group = saved.group.clone();
         patch.into_iter().for_each(|patch| json_patch::merge(&mut group["spec"], patch));
@@ -91,9 +97,15 @@ impl Plan {
         }
         let (found, wanted) =
             (cluster.policies().get_opt(name).await?, serde_json::from_value::<GroupPolicy>(policy.clone())?);
+        let named = signed_in(&policy);
         if let Some((file, found)) = policy_file.zip(found.as_ref()) {
+            // Git, or the person during an earlier run, has applied the policy that follows the named one.
+            let is_awaited = signed_in(&json!(found)).zip(named.as_ref()).is_some_and(|(found, named)| {
+                let is_followed = saved.about.policies.iter().any(|it| it.hash == found.hash());
+                precedes(named, &found) && awaited.map_or(is_followed, |hash| hash == found.hash())
+            });
             ensure!(
-                found.spec == wanted.spec,
+                is_awaited || found.spec == wanted.spec,
                 "a different GroupPolicy {name} already exists: omit --policy if the existing policy is \
                  newer, or run kubectl apply -f {}. If Flux or Argo CD created the GroupPolicy, suspend its \
                  reconciliation first",
@@ -106,7 +118,12 @@ impl Plan {
         if let Some(signed) = &signed {
             check_for(signed, &group).context("pass the owners' newest policy with --policy")?;
         }
-        Ok(Self { saved, made_by, group, signed, rules, new_group, new_policy })
+        let files = saved.about.previous_policies.iter().filter_map(|file| parse(file));
+        let mut older = Vec::from_iter(named.into_iter().chain(signed_in(&saved.policy)).chain(files));
+        older.retain(|old| {
+            signed.as_ref().is_some_and(|new| precedes(old, new)) && check_for(old, &group).is_ok()
+        });
+        Ok(Self { saved, made_by, group, signed, older, previous: None, rules, new_group, new_policy })
     }
 
     /// Gives the members of a new group the `local.vault` that fits their Secrets. An existing group must have it.
@@ -170,7 +187,25 @@ impl Plan {
             say(&format!("  {}", line.trim_start()));
         }
         self.signed.iter().for_each(show);
+        if let Some(previous) = &self.previous {
+            say(&format!(
+                "Its timelock restarts. Until it ends, a payment must also satisfy {}.",
+                describe::name(previous)
+            ));
+        }
     }
+}
+
+fn signed_in(policy: &Value) -> Option<SignedPolicy> {
+    parse(policy["spec"]["signed"].as_str()?)
+}
+
+fn parse(file: &str) -> Option<SignedPolicy> {
+    SignedPolicy::parse("".as_ref(), file.as_bytes()).ok()
+}
+
+fn precedes(old: &SignedPolicy, new: &SignedPolicy) -> bool {
+    old.binding().owners == new.binding().owners && old.binding().serial < new.binding().serial
 }
 
 /// Somebody may have edited a signed policy before the backup, and the person must not take that edit for the owners'.
@@ -279,7 +314,17 @@ mod tests {
         let rules = rules_of(&serde_json::from_value(saved.policy.clone()).unwrap()).unwrap();
         let (group, new_group) =
             (serde_json::from_value(saved.group.clone()).unwrap(), Some(saved.group.clone()));
-        let mut plan = Plan { saved, made_by, group, signed: None, rules, new_group, new_policy: None };
+        let mut plan = Plan {
+            saved,
+            made_by,
+            group,
+            signed: None,
+            older: Vec::new(),
+            previous: None,
+            rules,
+            new_group,
+            new_policy: None,
+        };
         let settings = VaultSettings::new("https://127.0.0.1", "ca", "role", "key");
         let [with, without] =
             [Some(settings.clone()), None].map(|it| BTreeMap::from([("beta".to_owned(), it)]));

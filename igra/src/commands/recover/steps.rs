@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use anyhow::{Context, Result, anyhow};
-use igra_api::{Refusal, routes};
+use igra_api::routes;
 use igra_core::StopView;
 use igra_crds::{ConditionType, GroupPolicy, SignerGroup, convert::group_of};
 use igra_group::Digest;
@@ -14,7 +14,7 @@ use zeroize::Zeroizing;
 
 use super::{check_quorum, keys::Restored, plan::Plan};
 use crate::{
-    backup::{AwaitedPolicy, Hold, Saved},
+    backup::{AwaitedPolicy, Hold, Saved, is_needless_stop},
     cluster::{Cluster, Mark, Suspension, apply, ready},
     connect::{PodExec, Signer, exec, group_view},
     keys::{Credentials, Tokens, card::person},
@@ -33,6 +33,7 @@ pub struct Recovery<'a> {
     pub reason: String,
     /// The hash that `--await-policy` names.
     pub newest_policy: Option<Digest>,
+    pub ends_delay: bool,
     pub timeout: Duration,
     pub progress: &'a Progress,
 }
@@ -149,7 +150,7 @@ impl Recovery<'_> {
         let mut signer = Signer::of(self.cluster, &self.plan.group, name, &Zeroizing::default());
         for StopView { ruling, by, .. } in &about.stops {
             match signer.call(routes::RULE, ruling).await {
-                Err(error) if error.downcast_ref().is_some_and(is_needless) => {
+                Err(error) if error.downcast_ref().is_some_and(is_needless_stop) => {
                     self.progress.warn(format!("{name} does not need a veto or freeze by {by}: {error}"));
                 }
                 Err(error) => return Err(error),
@@ -171,10 +172,11 @@ impl Recovery<'_> {
                 None => self.progress.done(format!("{} has the group's full payment history", member.member)),
             }
             if let Some(signed) = signed {
+                self.restart_timelock(member, signed.hash()).await?;
                 let order = Order {
                     signed,
                     reason: &self.reason,
-                    ends_delay: false,
+                    ends_delay: self.ends_delay,
                     timeout: self.timeout.min(STARTS_WITHIN),
                 };
                 order.give(member, self.progress).await?;
@@ -200,6 +202,28 @@ impl Recovery<'_> {
         )))
     }
 
+    /// Skips a member that is not halted: an earlier run has finished there, and the timelock may have ended since.
+    async fn restart_timelock(&self, member: &PodExec, newest: Digest) -> Result<()> {
+        let Some(previous) = &self.plan.previous else { return Ok(()) };
+        if member.status("halt").await?.halt.is_none() {
+            return Ok(());
+        }
+        let (name, hash, file) = (&member.member, newest.to_string(), previous.to_yaml() + "...\n");
+        let arguments =
+            ["policy", "confirm", "--previous", "-", "--reason", self.reason.as_str(), hash.as_str()];
+        let restarts = async || match member.feed(&arguments, file.as_bytes()).await {
+            Ok(()) => Ok(None),
+            Err(error) if error.to_string().contains("unexpected argument") => Err(anyhow!(
+                "the signer version of {name} is too old to restart a timelock: upgrade the group, and run \
+                 this command again"
+            )),
+            Err(error) => Ok(Some(format!("{name} to restart the timelock: {}", in_words(&error)))),
+        };
+        self.progress.wait(self.timeout.min(STARTS_WITHIN), restarts).await?;
+        self.progress.done(format!("the timelock runs at {name}"));
+        Ok(())
+    }
+
     /// Lets the members sign once a person has repeated what the backup cannot know.
     pub async fn lift_halts(&self, members: &[PodExec], yes: bool) -> Result<()> {
         let (name, mut held) = (self.plan.group.name_any(), Vec::new());
@@ -219,7 +243,7 @@ impl Recovery<'_> {
         };
         self.progress.warn(format!(
             "repeat every cancel, veto and freeze since {} now, before the group resumes payments. To \
-             cancel, you need: {rights}",
+             cancel, run igra cancel ID --source NAME, for which you need: {rights}",
             time(self.plan.saved.about.cancels_until)
         ));
         if !held.is_empty() {
@@ -262,8 +286,8 @@ impl Recovery<'_> {
         }
     }
 
-    /// A frozen group never becomes ready, and a guardian may repeat a freeze at any time.
-    pub async fn wait(&self, members: &[PodExec]) -> Result<()> {
+    /// Returns whether the group is frozen. It then never becomes ready, and a guardian may repeat a freeze at any time.
+    pub async fn wait(&self, members: &[PodExec]) -> Result<bool> {
         let (group, name) = (&self.plan.group, self.plan.group.name_any());
         let are_all =
             members.len() == group.spec.members.iter().filter(|member| member.local.is_some()).count();
@@ -278,16 +302,13 @@ impl Recovery<'_> {
             }
         };
         tokio::select! {
-            ready = ready::wait(kind, self.cluster, &name, self.timeout, self.progress) => drop(ready?),
-            () = frozen => self.progress.warn("the group is frozen, and cannot pay until its policy lifts the freeze"),
+            ready = ready::wait(kind, self.cluster, &name, self.timeout, self.progress) => ready.map(|_| false),
+            () = frozen => {
+                self.progress.warn("the group is frozen, and cannot pay until its policy lifts the freeze");
+                Ok(true)
+            }
         }
-        Ok(())
     }
-}
-
-/// Whether the policy has lifted a stop or dropped its guardian, or the payment has ended.
-fn is_needless(refused: &Refusal) -> bool {
-    [403, 409, 410].contains(&refused.status) && !refused.is_because(&igra_core::Ignored::TooMany)
 }
 
 async fn create<K: Resource<DynamicType = ()>>(

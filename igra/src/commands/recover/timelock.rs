@@ -1,19 +1,22 @@
 //! Checks that a recovery uses the policy that the members followed, and that it does not shorten the owners' timelock.
 //!
-//! A new database applies the confirmed policy at once, because it has no earlier one that could hold payments back.
+//! A new database applies the confirmed policy at once, unless it gets the previous policy too.
 
 use anyhow::{Result, bail};
 use igra_config::SignedPolicy;
 use igra_group::Digest;
 
-use crate::{backup::Followed, terminal::time};
+use crate::{
+    backup::{Followed, saved::most_named},
+    terminal::time,
+};
 
 /// The signed policy with which the group would be recovered.
 pub struct Candidate {
     hash: Digest,
     /// The owners' timelock in seconds, if they have one.
     delay: Option<u64>,
-    /// Whether the person named it with `--policy`.
+    /// Whether the person named it, or the owners signed it after the policies of the backup.
     is_named: bool,
 }
 
@@ -43,7 +46,7 @@ impl Candidate {
             |end: u64| (now < end).then(|| format!("may run until {}. You can wait until then", time(end)));
         let cause = if followed.is_empty() && !self.is_named {
             runs(saved_at.saturating_add(delay))?
-        } else if same().any(is_kept_by_halt) {
+        } else if self.is_kept_by_halt(followed) {
             "has not ended because of a halt. If no owner recognises this policy, their keys are stolen: \
              never apply it"
                 .to_owned()
@@ -56,8 +59,7 @@ impl Candidate {
              enough ago, add --end-delay"
                 .to_owned()
         };
-        let is_over = |it: &Followed| !is_kept_by_halt(it) && it.delayed_until.is_none_or(|end| end <= now);
-        let earlier = followed.iter().find_map(|it| if is_over(it) { Some(it.hash) } else { it.baseline });
+        let earlier = self.previous(followed, now);
         let earlier = earlier.map_or("the policy before it".to_owned(), |hash| format!("the policy {hash}"));
         Some(format!(
             "a recovery would end this policy's timelock, which {cause}.\nTo keep the timelock, start from \
@@ -67,10 +69,16 @@ impl Candidate {
             self.hash
         ))
     }
-}
 
-fn is_kept_by_halt(followed: &Followed) -> bool {
-    followed.halted && followed.delayed_until.is_some()
+    /// The policy that payments had to satisfy besides this one.
+    pub fn previous(&self, followed: &[Followed], now: u64) -> Option<Digest> {
+        most_named(followed.iter().filter_map(|it| it.settled(now)).filter(|hash| *hash != self.hash))
+    }
+
+    /// A halt is how administrators stop a thief's policy.
+    pub fn is_kept_by_halt(&self, followed: &[Followed]) -> bool {
+        followed.iter().any(|it| it.hash == self.hash && it.is_kept_by_halt())
+    }
 }
 
 #[cfg(test)]
@@ -85,6 +93,17 @@ mod tests {
 
     fn candidate(hash: Digest, is_named: bool) -> Candidate {
         Candidate { hash, delay: Some(700), is_named }
+    }
+
+    #[test]
+    fn the_previous_policy_is_the_one_that_most_members_had_settled() {
+        let (later, liar) = (Digest([3; 32]), Followed { baseline: Some(Digest([9; 32])), ..IN_TIMELOCK });
+        let previous = |hash, followed: &[Followed], now| candidate(hash, false).previous(followed, now);
+
+        assert_eq!(previous(NEW, &[liar, IN_TIMELOCK, SETTLED], 0), Some(OLD));
+        assert_eq!(previous(NEW, &[IN_TIMELOCK, IN_TIMELOCK, liar], 0), Some(OLD));
+        assert_eq!(previous(NEW, &[Followed { hash: NEW, ..SETTLED }, IN_TIMELOCK], 0), Some(OLD));
+        assert_eq!([899, 900].map(|now| previous(later, &[IN_TIMELOCK], now)), [Some(OLD), Some(NEW)]);
     }
 
     #[test]

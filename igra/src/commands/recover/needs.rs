@@ -1,0 +1,87 @@
+//! Finds what a group needs and no backup holds: Secrets, and the person's permission to exec into pods.
+
+use std::collections::BTreeSet;
+
+use anyhow::{Result, ensure};
+use igra_crds::SignerGroup;
+use k8s_openapi::api::{authorization::v1::SelfSubjectAccessReview, core::v1::Secret};
+use kube::{Api, ResourceExt, api::PostParams};
+use serde_json::json;
+
+use crate::{cluster::Cluster, terminal::Progress};
+
+/// Fails with everything that would keep these members from starting, or from getting the backup.
+pub async fn check(cluster: &Cluster, group: &SignerGroup, members: &[String]) -> Result<()> {
+    let (spec, namespace) = (&group.spec, &cluster.namespace);
+    let local = || spec.members.iter().filter(|it| members.contains(&it.name)).flat_map(|it| &it.local);
+    let pods = local().flat_map(|it| &it.pod).chain(&spec.pod);
+    let pulls = pods.flat_map(|pod| &pod.image_pull_secrets).flatten().map(|it| it.name.clone());
+    // A pod starts without them if its Kubernetes node can get the image.
+    for name in missing(cluster, pulls).await? {
+        Progress::new().warn(format!("the image pull Secret {name} does not exist in namespace {namespace}"));
+    }
+    let mounted = local().flat_map(|it| &it.key_password_secret_ref).chain(&spec.api.tls_secret_ref);
+    let secrets = missing(cluster, mounted.map(|it| it.name.clone())).await?;
+    let mut steps = Vec::from_iter(secrets.iter().map(|name| format!("create the Secret {name}")));
+    for member in members {
+        let pod = format!("{}-{member}-0", group.name_any());
+        if !may_exec(cluster, &pod).await? {
+            steps.push(format!("get permission to create pods/exec for {pod}"));
+        }
+    }
+    ensure!(
+        steps.is_empty(),
+        "nothing was changed. In namespace {namespace}, first {}",
+        steps.join(", and ")
+    );
+    Ok(())
+}
+
+/// The steps that the group's companions still need from the person who has recovered it.
+pub async fn of_companions(
+    cluster: &Cluster,
+    group: &SignerGroup,
+    has_new_tokens: bool,
+) -> Result<Vec<String>> {
+    let (name, spec, mut steps) = (group.name_any(), &group.spec, Vec::new());
+    let declared = [
+        ("backup", spec.backup.is_some()),
+        ("relayer", spec.relayer.is_some()),
+        ("forwarder", spec.forwarder.is_some()),
+        ("reserve", spec.reserve.is_some()),
+    ];
+    let secrets = declared.into_iter().filter(|(_, is_declared)| *is_declared);
+    let secrets = secrets.map(|(kind, _)| format!("{name}--{kind}"));
+    let secrets = if has_new_tokens { Vec::from_iter(secrets) } else { missing(cluster, secrets).await? };
+    if !secrets.is_empty() {
+        steps.push(format!(
+            "Create these Secrets, with new API tokens: {}. See docs/reference/resources.md#a-companions-secret",
+            secrets.join(", ")
+        ));
+    }
+    for secret in missing(cluster, spec.reserve.iter().map(|job| job.key_secret_ref.name.clone())).await? {
+        steps.push(format!(
+            "Put the refill key into the Secret {secret}, as refill.key. Until then, an owner can run `igra \
+             reserve refill`."
+        ));
+    }
+    Ok(steps)
+}
+
+async fn missing(cluster: &Cluster, secrets: impl Iterator<Item = String>) -> Result<Vec<String>> {
+    let mut missing = Vec::new();
+    for name in BTreeSet::from_iter(secrets) {
+        if cluster.api::<Secret>().get_metadata_opt(&name).await?.is_none() {
+            missing.push(name);
+        }
+    }
+    Ok(missing)
+}
+
+async fn may_exec(cluster: &Cluster, pod: &str) -> Result<bool> {
+    let exec = json!({"namespace": cluster.namespace, "verb": "create", "resource": "pods", "subresource": "exec", "name": pod});
+    let spec = serde_json::from_value(json!({"resourceAttributes": exec}))?;
+    let review = SelfSubjectAccessReview { spec, ..Default::default() };
+    let reviews = Api::<SelfSubjectAccessReview>::all(cluster.groups().into_client());
+    Ok(reviews.create(&PostParams::default(), &review).await?.status.is_some_and(|it| it.allowed))
+}
