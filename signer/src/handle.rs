@@ -228,6 +228,20 @@ impl ApiHandle {
         self.ask(|answer| Request::LastBackup { is_now, answer }).await
     }
 
+    /// See [`Request::BackupState`].
+    pub(crate) async fn backup_state(&self) -> Result<(String, Option<String>), NoAnswer> {
+        self.ask(|answer| Request::BackupState { answer }).await
+    }
+
+    /// See [`Request::ReadPreviousPolicy`].
+    pub(crate) async fn read_previous_policy(
+        &self,
+        newest: Digest,
+        file: String,
+    ) -> Result<Result<Input, String>, NoAnswer> {
+        self.ask(|answer| Request::ReadPreviousPolicy { newest, file, answer }).await
+    }
+
     /// See [`Request::Order`].
     pub(crate) async fn order(&self, input: Input) -> Result<Result<(), Ignored>, NoAnswer> {
         self.ask(|answer| Request::Order { input: Box::new(input), answer }).await

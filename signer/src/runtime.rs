@@ -273,6 +273,14 @@ impl Signer {
                 }
                 turn.answer(answer, self.last_backup.time);
             }
+            Request::BackupState { answer } => {
+                let previous = self.coordinator.baseline().map(|(_, file)| file.to_owned());
+                turn.answer(answer, (self.last_backup.revision(), previous));
+            }
+            Request::ReadPreviousPolicy { newest, file, answer } => {
+                let both = self.both.as_ref().ok_or_else(|| "this member has no owners".to_owned());
+                turn.answer(answer, both.and_then(|both| both.previous(newest, &file)));
+            }
             Request::Order { input, answer } => {
                 let ignored = self.input(*input, turn);
                 turn.answer(answer, ignored.map_or(Ok(()), Err));
@@ -290,6 +298,7 @@ impl Signer {
         if self.follow_baseline() || turn.standing_changed || self.troubles != self.coordinator.troubles() {
             self.show_standing(&self.coordinator.view());
         }
+        self.last_backup.count_changes(&turn.effects);
         self.show_watched();
         self.show_audited();
         self.show_capacity();

@@ -71,7 +71,7 @@ impl Which {
                 "none of the responding members knows the payment. Add --key if you passed an event key \
                  or the id of a bridge message, or --source NAME if you passed the id of a request"
             ),
-            (None, None) => Err(unknown),
+            (None, None) => bail!("{}\nTo stop the request anyway, add --source NAME", in_words(&unknown)),
             (Some(source), as_key) => {
                 let key = event_key(network, source, &self.payment);
                 let advice =

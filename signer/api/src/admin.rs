@@ -76,6 +76,11 @@ pub struct PolicyConfirmation {
     #[serde(default)]
     pub end_delay: bool,
     pub reason: String,
+    /// The `signed-policy.yaml` of the previous policy. The timelock then restarts, unless it already runs with that
+    /// previous policy.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[new(default)]
+    pub previous: Option<String>,
 }
 
 /// The body of `POST /v1/successor/confirm`.
@@ -113,6 +118,14 @@ pub struct Seal {
 #[non_exhaustive]
 pub struct LastBackup {
     pub saved: Option<UnixSeconds>,
+    /// Changes with each cancel, veto, freeze, halt, resume, policy change and restart, so that a backup can follow.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[new(default)]
+    pub revision: Option<String>,
+    /// During a timelock, the `signed-policy.yaml` of the previous policy.
+    #[serde(default, rename = "previousPolicy", skip_serializing_if = "Option::is_none")]
+    #[new(default)]
+    pub previous_policy: Option<String>,
 }
 
 /// The body of `POST /v1/store/backup`, and its response once the copy is complete.

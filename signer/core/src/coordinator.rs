@@ -101,6 +101,9 @@ impl<R: Rules> Coordinator<R> {
             Input::ConfirmPolicy { hash, ends_delay, reason } => {
                 self.on_confirm_policy(hash, ends_delay, reason)?
             }
+            Input::PreviousPolicy { newest, signature, file, rules } => {
+                self.on_previous_policy(newest, signature, file, rules)?
+            }
             Input::CoinsLost { event, reason } => self.on_coins_lost(event, reason)?,
             Input::EventPaid { event, reason } => self.on_event_paid(event, reason)?,
             Input::Unpaid { source, ids, reason } => self.on_unpaid(source, ids, reason)?,

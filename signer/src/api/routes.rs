@@ -28,7 +28,7 @@ use std::sync::LazyLock;
 
 use axum::{
     Json, Router,
-    extract::{Request, State},
+    extract::{DefaultBodyLimit, Request, State},
     handler::Handler,
     middleware::from_fn,
     routing::{MethodFilter, on},
@@ -78,7 +78,8 @@ pub fn router() -> Router<Api> {
         serve(routes::GIVE_HISTORY, history::take_history),
         serve(routes::HISTORY_KNOWN, history::know_history),
         serve(routes::RELEASE_PREDECESSOR, admin_commands::release_predecessor),
-        serve(routes::CONFIRM_POLICY, confirm_policy::confirm),
+        serve(routes::CONFIRM_POLICY, confirm_policy::confirm)
+            .layer(DefaultBodyLimit::max(confirm_policy::MAX_BODY_BYTES)),
         serve(routes::SEAL_BACKUP, backups::seal),
         serve(routes::NOTE_BACKUP, backups::note),
         serve(routes::LAST_BACKUP, backups::last),

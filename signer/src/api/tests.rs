@@ -102,6 +102,8 @@ impl Loop {
                     drop(answer.send(igra_keys::BackupSeal::new(&key, group().id(), hash, by)));
                 }
                 Request::LastBackup { is_now, answer } => _ = answer.send(is_now.then_some(UnixSeconds(5))),
+                Request::BackupState { answer } => drop(answer.send(Default::default())),
+                Request::ReadPreviousPolicy { answer, .. } => drop(answer.send(Err(String::new()))),
                 Request::Compact { answer } => drop(answer.send(())),
                 Request::Closed { after, answer, .. } => drop(answer.send(self.closed(after))),
                 Request::Order { input, answer } => drop(answer.send(self.obey(*input))),

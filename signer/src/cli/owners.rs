@@ -1,6 +1,9 @@
 //! `igra-signer pin` and `policy`: give a member owners, and confirm their policy.
 
-use std::path::PathBuf;
+use std::{
+    fs, io,
+    path::{Path, PathBuf},
+};
 
 use anyhow::{Context, bail};
 use clap::{Args, Subcommand};
@@ -63,6 +66,9 @@ pub struct Confirm {
     /// End the policy's timelock early, so that its looser rules take effect immediately
     #[arg(long)]
     end_delay: bool,
+    /// Restart the timelock, with this signed-policy.yaml as the previous policy. `-` reads standard input
+    #[arg(long, value_name = "FILE", conflicts_with = "end_delay")]
+    previous: Option<PathBuf>,
     /// The hash of the policy, which `igra policy sign` prints
     #[arg(value_name = "HASH")]
     hash: Digest,
@@ -102,11 +108,21 @@ impl Policy {
     pub async fn run(self) -> anyhow::Result<()> {
         match self {
             Self::Status(status) => status.show(&["signedPolicy"]).await,
-            Self::Confirm(Confirm { order: Order { target, why }, end_delay, hash }) => {
-                let confirmation = PolicyConfirmation::new(hash, end_delay, why.reason);
+            Self::Confirm(Confirm { order: Order { target, why }, end_delay, previous, hash }) => {
+                let mut confirmation = PolicyConfirmation::new(hash, end_delay, why.reason);
+                confirmation.previous = previous.as_deref().map(read_document).transpose()?;
                 let group = target.call(routes::CONFIRM_POLICY.verbatim(), &confirmation).await?;
                 show(&part(&group.json, &["signedPolicy"]), why.output)
             }
         }
     }
+}
+
+/// Standard input may stay open in an exec session, so YAML's end marker also ends it.
+fn read_document(file: &Path) -> anyhow::Result<String> {
+    if file != Path::new("-") {
+        return fs::read_to_string(file).with_context(|| format!("could not read {}", file.display()));
+    }
+    let lines = io::stdin().lines().take_while(|line| !line.as_ref().is_ok_and(|line| line == "..."));
+    Ok(lines.collect::<io::Result<Vec<_>>>()?.join("\n") + "\n")
 }

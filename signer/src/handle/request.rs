@@ -167,6 +167,20 @@ pub enum Request {
         /// Gets `Ok` if the core took the order, or the reason why it ignored it.
         answer: oneshot::Sender<Result<(), Ignored>>,
     },
+    /// Asks for the state that only a backup needs.
+    BackupState {
+        /// Gets a text that changes whenever a backup is due, and the previous policy during a timelock.
+        answer: oneshot::Sender<(String, Option<String>)>,
+    },
+    /// Checks the owners' signatures of an earlier policy. Nothing is kept.
+    ReadPreviousPolicy {
+        /// The hash of the newest policy.
+        newest: Digest,
+        /// The earlier `signed-policy.yaml`.
+        file: String,
+        /// Gets the order that restarts the timelock, or why the file is not valid.
+        answer: oneshot::Sender<Result<Input, String>>,
+    },
 }
 
 /// The loop's answer to an event.

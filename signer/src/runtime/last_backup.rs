@@ -1,4 +1,5 @@
 //! Remembers when the last backup of the group was saved, so that a restart does not raise the alert for an old one.
+//! Counts the changes that make the next one due.
 
 use std::{
     fs,
@@ -6,9 +7,9 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use igra_core::UnixSeconds;
+use igra_core::{Effect, InterventionKind, Note, UnixSeconds};
 
-use crate::metrics::Metrics;
+use crate::{date::utc_now, metrics::Metrics};
 
 /// In the data folder.
 const FILE: &str = "last-backup";
@@ -16,6 +17,8 @@ const FILE: &str = "last-backup";
 pub(crate) struct LastBackup {
     pub(crate) time: Option<UnixSeconds>,
     file: PathBuf,
+    started: UnixSeconds,
+    changes: usize,
 }
 
 impl LastBackup {
@@ -23,7 +26,15 @@ impl LastBackup {
         let file = data_dir.join(FILE);
         let time = fs::read_to_string(&file).ok().and_then(|text| text.parse().ok());
         metrics.process.backed_up(time.unwrap_or(0));
-        Self { time: time.map(UnixSeconds), file }
+        Self { time: time.map(UnixSeconds), file, started: utc_now(), changes: 0 }
+    }
+
+    pub(crate) fn revision(&self) -> String {
+        format!("{}.{}", self.started.0, self.changes)
+    }
+
+    pub(crate) fn count_changes(&mut self, effects: &[Effect]) {
+        self.changes += effects.iter().filter(|effect| needs_backup(effect)).count();
     }
 
     pub(crate) fn note(&mut self, now: UnixSeconds, metrics: &Metrics) {
@@ -32,6 +43,20 @@ impl LastBackup {
         // If this fails, the backup looks older after a restart. A new file is never a link, which could lead to a key.
         let _ = fs::remove_file(&self.file);
         let _ = fs::File::create_new(&self.file).and_then(|mut file| write!(file, "{}", now.0));
+    }
+}
+
+/// Whether it changes what may be paid, in a way that the chain does not show.
+fn needs_backup(effect: &Effect) -> bool {
+    let Effect::Note(note) = effect else { return false };
+    match note {
+        Note::Cancelled { .. }
+        | Note::PolicyChanged { .. }
+        | Note::BaselineMoved(_)
+        | Note::Halted { .. } => true,
+        Note::Ruled { ruling, .. } => ruling.says.is_stop(),
+        Note::Intervened(done) => done.kind == InterventionKind::HaltCleared,
+        _ => false,
     }
 }
 

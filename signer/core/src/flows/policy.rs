@@ -73,6 +73,29 @@ impl<R: Rules> Coordinator<R> {
         Ok(())
     }
 
+    pub(crate) fn on_previous_policy(
+        &mut self,
+        newest: Digest,
+        signature: PolicySignature,
+        file: String,
+        rules: Policy,
+    ) -> Result<(), Ignored> {
+        self.readiness.check_is_newest(newest)?;
+        let is_earlier = self.readiness.owned.as_ref().is_some_and(|owned| {
+            owned.signature.owners == signature.owners && owned.signature.serial > signature.serial
+        });
+        let delay = self.readiness.delay.filter(|_| is_earlier).ok_or(Ignored::Mismatch)?;
+        if self.policy.baseline.as_ref().is_some_and(|baseline| baseline.signature.hash == signature.hash) {
+            return Err(Ignored::Duplicate);
+        }
+        let baseline = Baseline { signature, file, config: self.setup.config, next: None, rules };
+        self.policy.set_baseline(baseline, &mut self.out);
+        self.policy.begin_delay(newest, delay, self.setup.now, &mut self.out);
+        // Open events need a verdict and a proof under both policies.
+        self.take_policy(self.policy.rules.clone());
+        Ok(())
+    }
+
     pub(crate) fn end_delay_due(&mut self) {
         if self.end_of_delay().is_some_and(|end| end <= self.setup.now.monotonic) {
             self.make_baseline();

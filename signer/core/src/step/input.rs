@@ -231,4 +231,16 @@ pub enum Input {
         /// The administrator's reason, which is never deleted.
         reason: String,
     },
+    /// An administrator makes an earlier policy of the owners the baseline, so that the delay of the newest one begins
+    /// again. The edge has checked its signatures.
+    PreviousPolicy {
+        /// The hash of the newest policy.
+        newest: igra_group::Digest,
+        /// The owners, and the earlier text that they signed.
+        signature: crate::values::PolicySignature,
+        /// That text with the signatures.
+        file: String,
+        /// Its rules.
+        rules: Policy,
+    },
 }

@@ -123,6 +123,36 @@ fn what_a_policy_loosens_is_held_for_one_delay_and_then_goes_on_by_itself() {
 }
 
 #[test]
+fn a_previous_policy_restarts_the_timelock_once_whether_or_not_the_newest_was_confirmed() {
+    let previous = |newest: u8, serial: u8| {
+        let Input::SignedPolicy { signature, file, .. } = signed(OWNERS, serial, None) else {
+            unreachable!()
+        };
+        Input::PreviousPolicy { newest: Digest([newest; 32]), signature, file, rules: at_most(2) }
+    };
+    for was_confirmed in [false, true] {
+        let mut signer = Signer::with_policy(1, Q2, at_most(9));
+        deliver(&mut signer, 2, &at_most(9));
+        if was_confirmed {
+            confirm(&mut signer, 2);
+        }
+        assert_eq!(signer.take(previous(3, 1)).ignored(), Some(Ignored::OtherPolicy));
+        assert_eq!(signer.take(previous(2, 2)).ignored(), Some(Ignored::Mismatch));
+
+        signer.take(previous(2, 1));
+        confirm(&mut signer, 2);
+        restart(&mut signer, 2, &at_most(9));
+        let event = told(&mut signer, event(1));
+        pass(&mut signer, DELAY - 60);
+
+        assert_eq!(code(&signer, &event), Some(DenialCode::Baseline));
+        assert_eq!(signer.take(previous(2, 1)).ignored(), Some(Ignored::Duplicate));
+        pass(&mut signer, 60);
+        assert_eq!(code(&signer, &event), None);
+    }
+}
+
+#[test]
 fn what_a_policy_tightens_holds_at_once() {
     let mut signer = with_baseline(&at_most(9));
     let event = told(&mut signer, event(1));

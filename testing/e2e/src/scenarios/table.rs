@@ -68,6 +68,7 @@ pub const ALL: &[Scenario] = scenarios! {
     MOVES, [Node], "a member is replaced while a list is paid" => moving::a_member_is_replaced;
     MOVES, [Node], "a group with owners moves and comes back" => moving::owners_move_and_recover;
     RECOVERY, [Node], "a recovery keeps the owners' timelock" => timelock::survives_a_recovery;
+    RECOVERY, [Node, S3], "Git recreates a group that lost its disks" => production::recreated::pays_nothing_forbidden;
     RECOVERY, [Node, S3], "plain manifests and a locked bucket" => plain::comes_back_from_a_locked_bucket;
     PLATFORM, [Node], "three key holders share a cluster" => key_holders::each_keeps_one_key;
     BENCHMARK, [Node, S3], "a million payments are saved and given back" => recovery::a_million_payments_stream;

@@ -70,14 +70,12 @@ impl PolicyInForce {
 
     pub(crate) fn make_baseline(&mut self, newest: &Owned, config: ConfigDigest, out: &mut Out) {
         let (signature, file, rules) = (newest.signature.clone(), newest.file.clone(), self.rules.clone());
-        out.note(Note::BaselineMoved(signature.clone()));
-        out.write(Row::baseline(self.baseline.insert(Baseline {
-            signature,
-            file,
-            config,
-            next: None,
-            rules,
-        })));
+        self.set_baseline(Baseline { signature, file, config, next: None, rules }, out);
+    }
+
+    pub(crate) fn set_baseline(&mut self, baseline: Baseline, out: &mut Out) {
+        out.note(Note::BaselineMoved(baseline.signature.clone()));
+        out.write(Row::baseline(self.baseline.insert(baseline)));
         self.combine();
     }
 
