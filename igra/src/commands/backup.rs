@@ -300,6 +300,7 @@ fn awaits_recovery(view: &GroupAnswer) -> bool {
         || view.signed_policy.as_ref().is_some_and(|policy| !policy.confirmed)
         || view.history().is_some_and(|history| !history.decided);
     holds.iter().any(|hold| hold.is_only_halt_of(view))
+        || view.needs_confirmation()
         || looks_new && !holds.iter().any(|hold| hold.was_lifted_at(view))
 }
 

@@ -181,6 +181,7 @@ impl Recovery<'_> {
                 };
                 order.give(member, self.progress).await?;
             }
+            self.confirm_records(member).await?;
         }
         let Some((lacks, daa_score)) = unknown else {
             return Ok(Ok(has_moved || saved.history.summary.moved));
@@ -222,6 +223,18 @@ impl Recovery<'_> {
         self.progress.wait(self.timeout.min(STARTS_WITHIN), restarts).await?;
         self.progress.done(format!("the timelock runs at {name}"));
         Ok(())
+    }
+
+    /// The member has everything that the backup forbids, and its halt waits for what was forbidden later.
+    async fn confirm_records(&self, member: &PodExec) -> Result<()> {
+        let confirms = async || {
+            if !member.status("quarantine").await?.needs_confirmation() {
+                return Ok(None);
+            }
+            let error = member.run(&["quarantine", "confirm", "--reason", &self.reason]).await.err();
+            Ok(error.map(|error| format!("{} to confirm its database: {}", member.member, in_words(&error))))
+        };
+        self.progress.wait(self.timeout.min(STARTS_WITHIN), confirms).await
     }
 
     /// Lets the members sign once a person has repeated what the backup cannot know.

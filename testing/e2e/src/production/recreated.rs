@@ -52,8 +52,9 @@ async fn play(shell: &Shell<'_>, payee: &str) -> Result<()> {
     for request in [&paid, &frozen, &cancelled, &timelocked] {
         shell.run(&format!("{request} --timeout 0s || true")).await?;
     }
-    let ask = "kubectl exec -n fund fund-alpha-0 -- igra-signer quarantine status";
-    prints(shell, ask, &["quarantine: null"]).await?;
+    let ask =
+        "kubectl exec -n fund fund-alpha-0 -- igra-signer quarantine status --output json | tr -d ' \\n'";
+    prints(shell, ask, &[r#"[{"missing":"confirmation"}]"#]).await?;
     let messages = "kubectl get signergroup fund -n fund -o 'jsonpath={.status.members[*].message}'";
     prints(shell, messages, &["igra recover"]).await?;
     recover(shell).await?;
