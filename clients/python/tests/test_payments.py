@@ -52,6 +52,14 @@ class PaymentTest(GroupTest):
 
         self.assertEqual([it["id"] for member in self.members for it in member.got(PAY)], ["rent-replaced"] * 2)
 
+    def test_a_void_replacement_is_not_replaced_while_its_original_is_open(self) -> None:
+        event = self.client().event_key("rent-replaced")
+        self.everywhere(LOOKUP, view("held"))
+        self.everywhere(f"{PAY}/{event}", {**view("void", "void"), "event": event})
+
+        with self.assertRaisesRegex(Refused, "^rent may still be paid"):
+            self.client().replace("rent-replaced", GROUP.address, 1)
+
     def test_a_member_that_hangs_is_left_for_the_next(self) -> None:
         self.beta.on(PAY, view("verified"))
         client = self.client([self.hanging, self.urls[1]], request_timeout=SHORT)

@@ -13,7 +13,7 @@ import type { FeedPage, Json, Payment, PendingDeposit, ProvisionalPage, Receipt 
 import { readDeposits, readFeedPage, readPayment, text } from "./models.js";
 import { MOST_HELD, follow, readListing, readState } from "./provisional.js";
 import { Deadline, checkTimeout, survey, unavailable } from "./retries.js";
-import { type Approver, type Cancel, eventKey, hex, replacementId, requestHash } from "./signing.js";
+import { type Approver, type Cancel, eventKey, hex, replacedIds, replacementId, requestHash } from "./signing.js";
 
 const POLL_INTERVAL_MS = 1_000;
 
@@ -168,16 +168,17 @@ export class Client {
    * Throws Refused with the code `already_paid` or `not_void`, unless enough members show the request as void.
    */
   async replace(payment: PaymentRequest, options: CallOptions = {}): Promise<Receipt> {
-    const { id } = payment;
-    const [old, event] = [await this.payment(id, options), this.eventKey(id)];
-    if (old?.isPaid) {
-      const message = `the transaction ${old.transaction} has paid the request ${id}, so it is not replaced`;
-      throw new Refused(message, "already_paid", { event, transaction: old.transaction });
+    for (const id of [payment.id, ...replacedIds(payment.id)]) {
+      const [old, event] = [await this.payment(id, options), this.eventKey(id)];
+      if (old?.isPaid) {
+        const message = `the transaction ${old.transaction} has paid the request ${id}, so it is not replaced`;
+        throw new Refused(message, "already_paid", { event, transaction: old.transaction });
+      }
+      if (old?.state !== "void") {
+        throw new Refused(`${id} may still be paid: cancel it, and wait until it is final`, "not_void", { event });
+      }
     }
-    if (old?.state !== "void") {
-      throw new Refused(`${id} may still be paid: cancel it, and wait until it is final`, "not_void", { event });
-    }
-    return this.pay({ ...payment, id: replacementId(id) }, options);
+    return this.pay({ ...payment, id: replacementId(payment.id) }, options);
   }
 
   /**

@@ -88,6 +88,12 @@ export function replacementId(id: string): string {
   return readable.length <= LONGEST_ID ? readable : `${hex(blake3(Buffer.from(id)))}-replaced`;
 }
 
+/** The ids that this one replaces, as far as they are not hashed. They may be open although this one is void. */
+export function replacedIds(id: string): string[] {
+  const original = id.replace(/-replaced$/, "");
+  return ["", id].includes(original) || /^[0-9a-f]{64}$/.test(original) ? [] : [original, ...replacedIds(original)];
+}
+
 export function taggedHash(purpose: string, ...parts: Uint8Array[]): Uint8Array {
   return blake3(Buffer.concat(parts), { context: Buffer.from(`igra.dev 2026 ${purpose} v1`) });
 }

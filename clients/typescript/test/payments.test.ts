@@ -52,6 +52,15 @@ test("a request is replaced only once enough members show it as void", async (t)
   assert.deepEqual(ids, ["rent-replaced", "rent-replaced"]);
 });
 
+test("a void replacement is not replaced while its original is open", async (t) => {
+  const { client, everywhere } = await startGroup(t);
+  const event = client().eventKey("rent-replaced");
+  everywhere(LOOKUP, view("held"));
+  everywhere(`${PAY}/${event}`, { ...view("void", "void"), event });
+
+  await assert.rejects(client().replace({ ...RENT, id: "rent-replaced" }), { message: /^rent may still be paid/ });
+});
+
 test("a member that hangs is left for the next", async (t) => {
   const { beta, urls, hanging, client } = await startGroup(t);
   beta.on(PAY, view("verified"));

@@ -110,7 +110,8 @@ impl Cancel {
         let payment = Payment::ask(key, self.which.source.clone(), signers).await;
         payment.print(self.output);
         ensure_unpaid(&payment)?;
-        let is_void = payment.events().any(|event| event.state == SessionState::Void);
+        let is_void =
+            payment.events().filter(|event| event.state == SessionState::Void).count() > signers.len() / 2;
         if !is_void {
             group.warn_of_others(&progress, "may still pay the request");
             progress.warn(

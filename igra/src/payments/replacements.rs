@@ -59,9 +59,13 @@ impl Replacement {
         }
     }
 
+    pub fn id(&self) -> String {
+        id_after(&self.void)
+    }
+
     /// The key to ask the members for.
     pub fn key(&self, network: Network) -> EventKey {
-        event_key(network, &self.source, &id_after(&self.void))
+        event_key(network, &self.source, &self.id())
     }
 
     /// Keeps one member's view of that key, unless another member knew more.
@@ -86,7 +90,7 @@ impl Replacement {
     }
 
     pub fn advice(&self) -> String {
-        let (id, source) = (id_after(&self.void), shell_word(&self.source));
+        let (id, source) = (self.id(), shell_word(&self.source));
         visible(&match &self.event {
             Some(event) if is_done(event.state) => format!(
                 "Its replacement {id} was paid by the transaction {}, so do not pay it again ({})",
@@ -98,8 +102,8 @@ impl Replacement {
                 shell_word(&id)
             ),
             None => format!(
-                "{}If the payment is still due, this command pays it only once, whoever runs it: igra pay \
-                 ADDRESS KAS --replaces {} --source {source}",
+                "{}If the payment is still due and was not made under another id, this command pays it only \
+                 once, whoever runs it: igra pay ADDRESS KAS --replaces {} --source {source}",
                 if self.voids > 1 { "Its replacement is void too. " } else { "" },
                 shell_word(&self.void)
             ),
@@ -107,7 +111,7 @@ impl Replacement {
     }
 
     pub fn as_json(&self) -> Value {
-        json!({"id": id_after(&self.void), "replaces": self.void, "event": self.event})
+        json!({"id": self.id(), "replaces": self.void, "event": self.event})
     }
 }
 

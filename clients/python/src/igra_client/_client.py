@@ -148,12 +148,14 @@ class Client:
 
         Raises Refused with the code `already_paid` or `not_void`, unless enough members show the request as void.
         """
-        old, details = self.payment(id), {"event": self.event_key(id)}
-        if old and old.is_paid:
-            message = f"the transaction {old.transaction} has paid the request {id}, so it is not replaced"
-            raise Refused(message, "already_paid", {**details, "transaction": old.transaction})
-        if not old or old.state != "void":
-            raise Refused(f"{id} may still be paid: cancel it, and wait until it is final", "not_void", details)
+        for replaced in [id, *_signing.replaced_ids(id)]:
+            old, details = self.payment(replaced), {"event": self.event_key(replaced)}
+            if old and old.is_paid:
+                message = f"the transaction {old.transaction} has paid the request {replaced}, so it is not replaced"
+                raise Refused(message, "already_paid", {**details, "transaction": old.transaction})
+            if not old or old.state != "void":
+                message = f"{replaced} may still be paid: cancel it, and wait until it is final"
+                raise Refused(message, "not_void", details)
         return self.pay(_signing.replacement_id(id), recipient, amount_sompi, memo=memo, deadline=deadline)
 
     def feed(

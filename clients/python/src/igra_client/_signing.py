@@ -1,5 +1,6 @@
 """Approvers' keys, and the hashes that they sign. docs/reference/request.md describes the bytes."""
 
+import re
 import struct
 from collections.abc import Callable
 from dataclasses import dataclass, field
@@ -41,6 +42,14 @@ def replacement_id(id: str) -> str:
     """The id under which `Client.replace` and `igra pay --replaces` send the replacement of a request."""
     readable = f"{id}-replaced"
     return readable if len(readable) <= _LONGEST_ID else f"{blake3(id.encode()).hexdigest()}-replaced"
+
+
+def replaced_ids(id: str) -> list[str]:
+    """The ids that this one replaces, as far as they are not hashed. They may be open although this one is void."""
+    original = id.removesuffix("-replaced")
+    if original in ("", id) or re.fullmatch("[0-9a-f]{64}", original):
+        return []
+    return [original, *replaced_ids(original)]
 
 
 def request_hash(request: Json) -> bytes:

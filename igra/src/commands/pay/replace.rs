@@ -11,7 +11,7 @@ use crate::{
     connect::{Failures, Signer, Target, admin_commands, is_refusal},
     payments::{
         Payer, is_done, known_ids, known_sources,
-        replacements::{id_after, ids_before},
+        replacements::{Replacement, id_after, ids_before},
         transaction_of,
     },
     terminal::{Progress, in_words},
@@ -28,6 +28,8 @@ pub async fn void(payer: &mut Payer, target: &Target, old: &str, timeout: Durati
             "the source {other} also has a request with the id {old}, which is not void: see igra why \
              {old} --source {other}"
         );
+        let elsewhere = Replacement::of(&other, old).find(payer.wallet.network, &mut payer.signers).await;
+        ensure!(!elsewhere.exists(), "the source {other} has already replaced {old}. {}", elsewhere.advice());
     }
     let events = known_ids::ask_all(payer, &source, old).await?;
     // With a mistyped id, the real request would stay open.

@@ -31,11 +31,11 @@ const MONTHS: [&str; 12] =
 
 /// The new lines that repeat one that has left the list: by their id, or by their amount and the gist of their memo.
 pub fn in_results(payments: &[Payment], left: &[Fate]) -> Vec<Problem> {
-    among(payments, left.iter().filter(|fate| fate.state() != Some(SessionState::Void)).collect())
+    among(payments, left.iter().filter(|fate| fate.state() != Some(SessionState::Void)).collect(), problem)
 }
 
-/// The same for chosen lines that have left.
-pub fn among(payments: &[Payment], left: Vec<&Fate>) -> Vec<Problem> {
+/// The same for chosen lines that have left. `problem` gets the new and the old id.
+pub fn among(payments: &[Payment], left: Vec<&Fate>, problem: fn(&str, &str) -> String) -> Vec<Problem> {
     let new = payments.iter().filter(|payment| !left.is_empty() && is_new(payment));
     let (lookalikes, mut sent, mut repeats) = (Lookalikes::new(new.clone()), HashMap::new(), HashMap::new());
     for fate in &left {

@@ -1,5 +1,7 @@
 //! Finds the replacements of a list's void lines, and the new lines that would pay beside a replacement or its original.
 
+use std::collections::HashSet;
+
 use igra_core::SessionState;
 use igra_events::event_key;
 
@@ -25,12 +27,24 @@ pub async fn explain(payments: &mut [Payment], payer: &mut Payer) {
     }
 }
 
-/// The new lines that repeat a void line which has left the list, and which has a replacement.
+/// The new lines that repeat a void line which has left the list, under any id but that of its replacement. Somebody else
+/// could send that replacement too.
 pub async fn replaced_twice(payments: &[Payment], left: &[Fate], payer: &mut Payer) -> Vec<Problem> {
     let void = Vec::from_iter(left.iter().filter(|fate| fate.state() == Some(SessionState::Void)));
     let found = find(void.iter().map(|fate| fate.id.as_str()).collect(), payer).await;
-    let replaced = void.into_iter().zip(found).filter(|(_, it)| it.exists()).map(|(fate, _)| fate);
-    repeats::among(payments, replaced.collect())
+    let derived = HashSet::<String>::from_iter(found.iter().map(Replacement::id));
+    let replacing = HashSet::<_>::from_iter(
+        payments.iter().filter(|it| derived.contains(&it.request.id)).map(|it| it.line),
+    );
+    let problem = |id: &str, old: &str| {
+        format!(
+            "the id {id} is new, but the line repeats the payment {old}, which is void. Restore the id, and run the list \
+             again to see how to replace that payment only once. For a different invoice, add --allow-repeats"
+        )
+    };
+    let mut problems = repeats::among(payments, void, problem);
+    problems.retain(|(line, _)| !replacing.contains(line));
+    problems
 }
 
 /// The new lines with the id of a replacement, whose original some member shows in another state than void.

@@ -146,6 +146,8 @@ async fn follow_the_advice_with_a_member_down(world: &mut World) {
             "{told}"
         );
     }
+    let renamed = pay_list(world, "two.csv", "id,address,amount\nagain,@,3\n", "").await.unwrap_err();
+    assert!(renamed.contains("repeats the payment two"), "{renamed}");
 
     pay(world, "@ 3 --replaces two-replaced").await.unwrap();
     world.paid_at("two-replaced-replaced", 1).await;
