@@ -16,11 +16,12 @@ use kaspa_consensus_core::{
 use kaspa_grpc_client::GrpcClient;
 use kaspa_rpc_core::{RpcAcceptedTransactionIds, api::rpc::RpcApi};
 use kaspa_txscript::pay_to_address_script;
+use tokio::sync::Semaphore;
 
 use super::{Advance, LIMIT, header, lacks, place_in};
 use crate::chain::{
     concern::Concern,
-    error::NodeError,
+    error::{NodeError, Refusal},
     place::Place,
     reserve::{self, ReserveSpend},
     rpc::Line,
@@ -32,6 +33,10 @@ use crate::chain::{
 const AT_ONCE: usize = 32;
 /// The same for the calls about each of them.
 const CALLS_AT_ONCE: usize = 4;
+/// The same for addresses, in the whole page. A miner can fill one block with candidates.
+const ADDRESSES_AT_ONCE: usize = 128;
+/// How often a page is read while reorganisations replace its first block.
+const ATTEMPTS: usize = 3;
 
 /// An accepted transaction that may concern the group or its reserve.
 struct Candidate {
@@ -49,13 +54,32 @@ pub(in crate::chain) async fn read(
     least_confirmations: Option<u64>,
     concern: &Concern,
 ) -> Result<Advance, NodeError> {
+    for _ in 1..ATTEMPTS {
+        match read_once(line, start, least_confirmations, concern).await {
+            Err(error) if error.refusal() == Some(Refusal::Starting) => {}
+            outcome => return outcome,
+        }
+    }
+    read_once(line, start, least_confirmations, concern).await
+}
+
+async fn read_once(
+    line: &Line,
+    start: Hash,
+    least_confirmations: Option<u64>,
+    concern: &Concern,
+) -> Result<Advance, NodeError> {
+    let lookups = &Semaphore::new(ADDRESSES_AT_ONCE);
     let call = |client: GrpcClient| async move {
         client.get_virtual_chain_from_block(start, true, least_confirmations).await
     };
     let answer = line.ask("get_virtual_chain_from_block", LIMIT, call).await?;
     let (mut advance, mut paid) = (Advance::removing(&answer.removed_chain_block_hashes), BTreeSet::new());
-    let blocks: Vec<_> =
-        answer.accepted_transaction_ids.iter().map(|accepted| chain_block(line, accepted, concern)).collect();
+    let blocks: Vec<_> = answer
+        .accepted_transaction_ids
+        .iter()
+        .map(|accepted| chain_block(line, accepted, concern, lookups))
+        .collect();
     let mut blocks = stream::iter(blocks).buffered(AT_ONCE);
     while let Some(block) = blocks.next().await {
         match block {
@@ -74,6 +98,7 @@ async fn chain_block(
     line: &Line,
     accepted: &RpcAcceptedTransactionIds,
     concern: &Concern,
+    lookups: &Semaphore,
 ) -> Result<(Place, Vec<Candidate>), NodeError> {
     let ids: BTreeSet<Hash> = accepted.accepted_transaction_ids.iter().copied().collect();
     let block = header(line, accepted.accepting_block_hash).await?;
@@ -84,8 +109,9 @@ async fn chain_block(
     let merged: Vec<Vec<Transaction>> = stream::iter(merged).buffered(CALLS_AT_ONCE).try_collect().await?;
     let copies = once_each(merged, &accepted.accepted_transaction_ids);
     let candidates: Vec<_> =
-        copies.into_iter().map(|copies| candidate(line, copies, place.daa_score)).collect();
-    let candidates: Vec<Candidate> = stream::iter(candidates).buffered(CALLS_AT_ONCE).try_collect().await?;
+        copies.into_iter().map(|copies| candidate(line, copies, place.daa_score, lookups)).collect();
+    let candidates: Vec<Candidate> =
+        stream::iter(candidates).buffered(ADDRESSES_AT_ONCE).try_collect().await?;
     Ok((place, candidates))
 }
 
@@ -119,10 +145,16 @@ fn once_each(merged: Vec<Vec<Transaction>>, accepted: &[Hash]) -> Vec<Vec<Transa
 
 /// The node fails for good only on a coinbase and on a script without an address. After a reorganisation or pruning, the
 /// next page does not have the block.
-async fn candidate(line: &Line, copies: Vec<Transaction>, daa_score: u64) -> Result<Candidate, NodeError> {
+async fn candidate(
+    line: &Line,
+    copies: Vec<Transaction>,
+    daa_score: u64,
+    lookups: &Semaphore,
+) -> Result<Candidate, NodeError> {
     if copies[0].inputs.is_empty() {
         return Ok(Candidate { copies, first_spent: None });
     }
+    let _turn = lookups.acquire().await;
     let id = copies[0].id();
     let call = |client: GrpcClient| async move { client.get_utxo_return_address(id, daa_score).await };
     let first_spent = match line.ask("get_utxo_return_address", LIMIT, call).await {
