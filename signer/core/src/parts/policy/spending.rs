@@ -190,7 +190,8 @@ impl PolicyInForce {
         let Some(seconds) = self.longest_window() else { return u64::MAX };
         let by_chain = daa_score_before(tip, seconds.saturating_mul(LEEWAY));
         let has_grown = Some(seconds) > self.volumes.window_seconds;
-        let from = if has_grown { self.volumes.stored_since } else { self.volumes.since };
+        let from =
+            if has_grown { score_before_window(by_chain, seconds, now, archive) } else { self.volumes.since };
         // The first row usually decides.
         let (mut last, mut most) = (paid_key(from, &FIRST_EVENT), 1);
         while paid_place(&last).0 < by_chain {
@@ -207,6 +208,19 @@ impl PolicyInForce {
     fn longest_window(&self) -> Option<u64> {
         self.both().flat_map(|policy| &policy.volumes).map(|rule| rule.window.seconds()).max()
     }
+}
+
+/// Goes back from a DAA score in growing steps, to one whose next payment has left the window. A week of rows would take
+/// too long to read.
+fn score_before_window(mut score: u64, seconds: u64, now: UnixSeconds, archive: &Archive) -> u64 {
+    let has_left = |(_, entry): &(Vec<u8>, VolumeEntry)| matches!(entry.state, VolumeState::Spent { at } if at.0.saturating_add(seconds) <= now.0);
+    let mut step = DAA_PER_SECOND;
+    while score > 0
+        && !archive.after(Family::Paid, Some(&paid_key(score, &FIRST_EVENT)), 1).iter().any(has_left)
+    {
+        (score, step) = (score.saturating_sub(step), step.saturating_mul(2));
+    }
+    score
 }
 
 /// Whether a payment was spent within so many seconds of now. A time far ahead comes from a wrong clock, and must not
