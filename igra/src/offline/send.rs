@@ -106,6 +106,11 @@ async fn send(
     progress: &Progress,
 ) -> Result<Vec<Sent>> {
     let mut unspent = utxos(node, signed).await?;
+    for transaction in signed.iter().map(|(_, transaction)| kaspa::transaction_id(transaction)) {
+        if has_output(transaction, &unspent) {
+            progress.warn(format!("{transaction} was accepted earlier, so it pays nothing now"));
+        }
+    }
     let submissions = signed.iter().enumerate().map(|(at, (spend, transaction))| {
         progress.doing(format!("sending transaction {} of {}", at + 1, signed.len()));
         submit(node, spend, transaction, &unspent)
@@ -123,15 +128,17 @@ async fn send(
     let sent = signed.iter().zip(rejections).map(|((_, transaction), rejection)| {
         let transaction = kaspa::transaction_id(transaction);
         let outcome = match rejection {
-            _ if (0..2).any(|index| unspent.contains_key(&Outpoint { transaction, index })) => {
-                Outcome::Accepted
-            }
+            _ if has_output(transaction, &unspent) => Outcome::Accepted,
             Some(reason) => Outcome::Rejected { reason },
             None => Outcome::Spent,
         };
         Sent { transaction, outcome }
     });
     Ok(sent.collect())
+}
+
+fn has_output(transaction: TransactionId, unspent: &BTreeMap<Outpoint, Sompi>) -> bool {
+    (0..2).any(|index| unspent.contains_key(&Outpoint { transaction, index }))
 }
 
 /// Returns the reason if the transaction is rejected.

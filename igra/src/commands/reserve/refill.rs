@@ -51,7 +51,7 @@ impl Refill {
             Sompi::ZERO => None,
             wanted => Some(self.send(&node, &reserve, &key, &balances, wanted).await?),
         };
-        self.report(balances.group, refill.as_ref());
+        self.report(&reserve.group_address(), balances.group, refill.as_ref());
         Ok(())
     }
 
@@ -96,7 +96,7 @@ impl Refill {
         Ok(refill)
     }
 
-    fn report(&self, balance_before: Sompi, refill: Option<&Transfer>) {
+    fn report(&self, group: &str, balance_before: Sompi, refill: Option<&Transfer>) {
         let (amount, fee) = refill.map(|it| (it.amount, it.fee)).unwrap_or_default();
         let (id, missing) = (refill.map(Transfer::id), self.missing(balance_before.saturating_add(amount)));
         match (self.output, id) {
@@ -108,7 +108,9 @@ impl Refill {
                 );
             }
             (Output::Text, Some(id)) => println!("Sent {amount} to the group in transaction {id}."),
-            (Output::Text, None) => println!("The group holds {balance_before}, so it needs no refill."),
+            (Output::Text, None) => {
+                println!("The group {group} holds {balance_before}, so it needs no refill.")
+            }
         }
         if missing > Sompi::ZERO {
             Progress::new().warn(format!(

@@ -79,6 +79,11 @@ pub fn report(
 
 fn advise(reserve: &Reserve, file: &SigningFile) {
     let progress = Progress::new();
+    if file.remainder().is_some() {
+        progress.warn(
+            "each file pays its amount IN ADDITION to earlier ones: sign only one file for one purpose",
+        );
+    }
     let mut inputs = file.spends().iter().flat_map(|spend| &spend.inputs);
     if file.remainder().is_some() && inputs.any(|input| input.script() == *reserve.script()) {
         progress.warn("send this file before the next refill, which can invalidate it. An unlocked remainder then waits one window");

@@ -134,8 +134,8 @@ impl Job {
                 refill = self.refill(node, &reserve, &balances.utxos, daa_score, wanted).await?
             }
             Decision::Return(amount) => {
-                let next_id = surplus::id(&reserve.address(), last.number + 1);
-                surplus = match surplus::check_amount(facts.excess(), &balances, &next_id) {
+                let request = surplus::request(reserve.address(), last.number + 1, amount, now());
+                surplus = match surplus::check_amount(facts.excess(), &balances, &request) {
                     Ok(()) => self.send_back(&mut signers, &reserve, amount).await,
                     Err(cause) => Some(unused.clone().unwrap_or(cause)),
                 }

@@ -45,15 +45,18 @@ pub fn check_is_in_use(reserve: &Reserve, balances: &Balances) -> Result<(), Str
 /// The owners may have taken the funds to the group. A thief's small deposit to the reserve must not bring them back.
 /// The job sends no part of such a surplus, because each part would make room for a larger one.
 ///
-/// The advice names the next id, so that two people who follow it pay once.
-pub fn check_amount(excess: Sompi, balances: &Balances, next_id: &str) -> Result<(), String> {
+/// The advice is the job's own request, so two people who follow it pay once, and no more than the group can spare.
+pub fn check_amount(excess: Sompi, balances: &Balances, request: &Request) -> Result<(), String> {
     if excess.saturating_add(balances.cold) <= balances.reserve {
         return Ok(());
     }
     Err(format!(
         "the surplus, plus any locked funds, is larger than the reserve's balance. If the owners have abandoned the \
          reserve, remove it from the policy. Otherwise run \
-         `igra pay RESERVE_ADDRESS KAS --source reserve --id {next_id} --key refill.key`"
+         `igra pay {} {} --source reserve --id {} --key refill.key`",
+        request.recipient,
+        request.amount.to_kas(),
+        request.id
     ))
 }
 
