@@ -122,6 +122,7 @@ impl Recover {
             Err(_) if was_confirmed_by_recovery(&cluster, &plan, &restored.members).await => None,
             Err(error) => return Err(error),
         };
+        check_survivors(&cluster, &plan, &restored.members).await?;
         let needed = needed_but_suspended(&plan, &restored.members)?;
         plan.show();
         if !needed.is_empty() {
@@ -254,6 +255,20 @@ async fn was_confirmed_by_recovery(cluster: &Cluster, plan: &Plan, with_keys: &[
     let starting = with_keys.iter().filter(|name| !stays_suspended(&plan.group, name));
     let members = starting.map(|name| PodExec::new(cluster, &plan.group, name));
     plan.new_group.is_none() && !join_all(members.map(is_confirmed)).await.contains(&false)
+}
+
+/// A member that has kept its database may know a previous policy that is newer than the backup, and forbids more.
+async fn check_survivors(cluster: &Cluster, plan: &Plan, with_keys: &[String]) -> Result<()> {
+    for name in with_keys.iter().filter(|_| plan.previous.is_some() && plan.new_group.is_none()) {
+        let view = PodExec::new(cluster, &plan.group, name).status("policy").await;
+        let Some(previous) = view.ok().and_then(|view| view.signed_policy?.baseline) else { continue };
+        ensure!(
+            plan.older.iter().any(|known| known.hash() == previous),
+            "{name} still enforces the previous policy {previous}, which the backup lacks. Run `igra backup` with \
+             the same location, and then this command again"
+        );
+    }
+    Ok(())
 }
 
 /// The members with keys that a person had suspended, if there is no quorum without them.

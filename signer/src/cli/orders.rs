@@ -62,8 +62,8 @@ pub const QUARANTINE_EXAMPLES: &str = "Examples:
   igra-signer quarantine release --reason \"the data volume is intact and was only renamed\"
 
 A quarantine ends automatically when the group has swept its UTXOs. If too few members have kept their databases, it
-also needs `igra recover` or `confirm`. After `confirm`, the group pays what was cancelled, vetoed, frozen or under a
-timelock, unless you have repeated that.
+also needs `igra recover` or `confirm`. After `confirm`, the group pays what was halted, cancelled, vetoed, frozen or
+under a timelock, unless you have repeated that.
 
 `release` does the same, and skips the sweep too. Use it only if all members are waiting for `history`, or if the signer
 has lost no signing records. Otherwise the group may pay a request twice.
@@ -73,11 +73,12 @@ paid. `igra-signer unpaid` releases held requests.";
 
 const NEEDS_CONFIRMATION: &str = "\
 This signer's database is new or restored, and too few other members show that they have kept theirs. The group may have
-forgotten its freezes, its vetoes, the cancels that are not void yet, and the timelock of its newest policy.
-- If other members still have their databases, start or resume them. Nothing else is needed.
-- If you have a backup from `igra backup`, run `igra recover`, which brings all of these back.
-- Otherwise, have the guardians repeat each freeze and veto, repeat each cancel, and wait until any timelock would have
-  ended. Then run this on each member. The group pays whatever you have not forbidden again.
+forgotten its halts, freezes and vetoes, the cancels that are not void yet, and the timelock of its newest policy.
+- If other members still have their databases, start them. If they are halted, halt this member too, and resume the
+  group only when the cause is fixed.
+- If you have a backup from `igra backup`, run `igra recover`.
+- Otherwise, repeat each halt, freeze, veto and cancel. If the group has owners, ask them whether they signed the newest
+  policy and whether its timelock has ended. Then run this on each member. The group pays whatever is not forbidden again.
     igra-signer quarantine confirm --reason TEXT";
 
 const WAITS_FOR_HISTORY: &str = "\
@@ -90,7 +91,7 @@ supply it, unless they are waiting for it too. In that case:
 
 const LACKS_HISTORY: &str = "\
 This signer lacks part of its group's payment history. Any request may already have been paid, so the signer holds
-every request until you declare it unpaid. If you have a backup, run `igra recover`. Otherwise repeat each cancel, veto
+every request until you declare it unpaid. If you have a backup, run `igra recover`. Otherwise repeat each halt, cancel, veto
 and freeze that the database has lost, and then run one of these commands on each member:
   igra-signer unpaid --reason TEXT --source NAME 'PREFIX*'    for ids that are new
   igra-signer unpaid --reason TEXT '*'                        for a wallet that never paid";
@@ -167,8 +168,8 @@ impl Quarantine {
                 let quarantine = group.typed.quarantine.as_ref().and_then(Open::known);
                 if group.typed.needs_confirmation() {
                     eprintln!("\n{NEEDS_CONFIRMATION}");
-                }
-                if quarantine.is_some_and(|quarantine| quarantine.missing.contains(&Missing::History)) {
+                } else if quarantine.is_some_and(|quarantine| quarantine.missing.contains(&Missing::History))
+                {
                     eprintln!("\n{WAITS_FOR_HISTORY}");
                 }
                 advise_on_lost_history(&group.typed);

@@ -109,7 +109,7 @@ fn waits_for(missing: &Missing) -> String {
         Missing::Tombstone { event } => format!("payment request {event} to be final"),
         Missing::Confirmation => {
             "the cancels, vetoes, freezes and timelock that it may have lost. If other members still have their \
-             databases, get them ready. Otherwise run igra recover, or without a backup or Kubernetes see \
+             databases, start them. Otherwise run igra recover, or without a backup or Kubernetes see \
              igra-signer quarantine status"
                 .to_owned()
         }

@@ -102,7 +102,10 @@ async fn the_group_is_stopped_without_exec(bank: &Bank<'_>) -> Result<()> {
     bank.refused_to_user("kubectl exec -n firm firm-alpha-0 -- true", "orbidden").await?;
     bank.user("igra halt --group firm --reason drill").await?;
     bank.refused_to_user(&bank.pay(("halted", 9), GROUP), "error").await?;
-    let resume = "igra resume --group firm --reason over --yes";
+    // The first timelock may still be running.
+    let status = "kubectl exec -n firm firm-alpha-0 -- igra-signer policy status --output json";
+    let hash = serde_json::from_str::<Value>(&bank.shell.run(status).await?)?["signedPolicy"]["hash"].take();
+    let resume = format!("igra resume --group firm --reason over --yes --accept-policy {hash}");
     let told = bank.user(&format!("! {resume} 2>&1")).await?;
     ensure!(told.contains("`administrators`") && !told.contains("again"), "{told}");
     bank.user(&format!("IGRA_HOME=fay {resume}; IGRA_HOME=fay {resume}")).await?;

@@ -23,6 +23,7 @@ impl Records {
             halt,
             halt_orders,
             quarantine,
+            prohibitions,
             owned,
             baseline,
             rulings,
@@ -68,6 +69,7 @@ impl Records {
         rows.extend(halt.iter().map(Row::halt));
         rows.extend((*halt_orders != HaltOrders::default()).then(|| Row::halt_orders(halt_orders)));
         rows.extend(quarantine.iter().map(Row::quarantine));
+        rows.extend((*prohibitions != Default::default()).then(|| Row::prohibitions(*prohibitions)));
         rows.extend(owned.iter().map(Row::owned));
         rows.extend(baseline.iter().map(Row::baseline));
         rows.extend(rulings.iter().map(Row::ruling));

@@ -34,6 +34,7 @@ rows! {
     quarantine(quarantine: &Quarantine) = promise(Meta, QUARANTINE, quarantine);
     end_quarantine() = promised_deletion(Meta, QUARANTINE);
     prohibitions(state: Prohibitions) = promise(Meta, PROHIBITIONS, &state);
+    prohibitions_kept() = promised_deletion(Meta, PROHIBITIONS);
     owned(owned: &Owned) = promise(Meta, OWNED, owned);
     baseline(baseline: &Baseline) = promise(Meta, BASELINE, baseline);
     forget_baseline() = promised_deletion(Meta, BASELINE);

@@ -82,7 +82,11 @@ impl Readiness {
 
     pub(crate) fn set_prohibitions(&mut self, state: Prohibitions, out: &mut Out) {
         if std::mem::replace(&mut self.prohibitions, state) != state {
-            out.write(Row::prohibitions(state));
+            out.write(if state == Prohibitions::Kept {
+                Row::prohibitions_kept()
+            } else {
+                Row::prohibitions(state)
+            });
         }
     }
 

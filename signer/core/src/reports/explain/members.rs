@@ -213,7 +213,9 @@ impl Obstacle {
                 format!("wait until the group has swept its UTXOs, which ends the quarantine of {name}")
             }
             Self::Unconfirmed => {
-                format!("run `igra recover` (without a backup, `igra-signer quarantine status` at {name})")
+                format!(
+                    "run `igra-signer quarantine status` at {name} to see whether the group needs `igra recover`"
+                )
             }
             Self::AwaitsPredecessor => {
                 format!("run `igra-signer predecessor status` at {name} to see which UTXOs are missing")
