@@ -4,6 +4,7 @@ mod liar;
 mod origin;
 mod proxies;
 mod repeated;
+mod takeover;
 mod undone;
 
 use std::{
@@ -258,7 +259,7 @@ impl Relay {
             command.env(variable, origin.addresses[address].as_str().unwrap());
         }
         let allow = format!(
-            "depth={ALLOWED_DEPTH} checkpoints=s3://files/eu-central-1/v3 mailbox={} {}",
+            "depth={ALLOWED_DEPTH} unpaidFrom=2 checkpoints=s3://files/eu-central-1/v3 mailbox={} {}",
             origin.addresses["mailbox"].as_str().unwrap(),
             Vec::from_iter(world.fleet.signers.iter().map(|it| format!("remoteUrls={}", it.api.url())))
                 .join(" ")

@@ -1,26 +1,30 @@
 //! Tests a relayer whose members are behind one nginx.
 
-use std::fs;
+use std::{fs, time::UNIX_EPOCH};
 
 use igra_ports::free_port;
+use serde_json::json;
 use tokio::process::Child;
 
-use super::{DEPTH, LEAST, Relay, await_coins, start_with};
+use super::{DEPTH, LEAST, Relay, await_coins, start_with, takeover};
 use crate::{
     proxies::{TEMPORARY_FOLDERS, serve},
     world::{Plan, World},
 };
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_relayer_delivers_through_one_load_balancer() {
-    let (world, mut origin) = start_with(Plan::default(), 0).await;
+async fn after_a_takeover_a_new_relayer_delivers_through_one_load_balancer() {
+    let (mut world, mut origin) = start_with(Plan::default(), 0).await;
+    takeover::pays_only_confirmed_messages(&mut world, &mut origin).await;
+    // An old message needs no confirmation if the group has paid an earlier one.
+    origin.call("evm_setTime", json!([UNIX_EPOCH.elapsed().unwrap().as_secs() - 1_800])).await;
     let (url, _nginx) = load_balancer(&world).await;
     origin.exit(world.recipient(), LEAST, false).await;
     origin.mine(DEPTH).await;
 
     let _relay = Relay::start(&world, &origin, "only", 0, &format!("--url {url}"));
 
-    await_coins(&world, |coins| coins == [LEAST]).await;
+    await_coins(&world, |coins| coins == [LEAST, LEAST + 2, LEAST + 3]).await;
     world.stop().await;
 }
 
