@@ -18,6 +18,7 @@ mod origin;
 mod outcome;
 mod scan;
 mod state;
+mod takeover;
 mod tally;
 mod trust;
 
@@ -94,6 +95,10 @@ pub struct Relay {
     /// Skip the message with this id. It must be cancelled, permanently unpayable, or reverted on the origin chain
     #[arg(long, value_name = "ID")]
     dismiss: Vec<HexBytes<32>>,
+    /// Confirm that no other wallet has paid a message with this nonce or a higher one. The relayer asks for this if the
+    /// group's first message is older than the relayer
+    #[arg(long, value_name = "NONCE")]
+    unpaid_from: Option<u64>,
     /// Do not believe a single member that reports an unknown message and claims to be too old to prove it. Pass this once
     /// every member's signer has the method hyperlane.proof
     #[arg(long)]
@@ -166,6 +171,7 @@ impl Relay {
             .exactly("checkpoints", self.checkpoints.iter().filter(gets_credentials).cloned())
             .exactly("mailbox", [mailbox])
             .at_least("depth", depth)
+            .at_least("unpaidFrom", self.unpaid_from)
             .enforce()?;
         // An editor who removes the field must not shorten the wait.
         let blocks = depth.or(self.urls.allowed().least("depth")).unwrap_or_default();
@@ -178,7 +184,10 @@ impl Relay {
         let locations = self.checkpoints.iter().map(|place| Location::open(place)).collect::<Result<_>>()?;
         let token = urls.access().map(|access| access.token()).transpose()?;
         let route = Route { mailbox, tree_hook, sender, destination };
-        let (file, state) = StateFile::open(&self.state, route, from_block)?;
+        let (file, mut state) = StateFile::open(&self.state, route, from_block)?;
+        if let Some(takeover) = &mut state.takeover {
+            takeover.confirmed = self.unpaid_from.or(self.urls.allowed().least("unpaidFrom"));
+        }
         Ok(Running {
             file,
             state,
@@ -247,6 +256,8 @@ impl Running {
         while has_more && Instant::now() < until {
             has_more = self.scanner.next(&mut self.state).await.map_err(of_origin)?;
         }
+        let held = takeover::check(&mut self.state, |block| self.scanner.time_of(block)).await;
+        self.admin.note(Trouble::Takeover, held.map_err(of_origin)?);
         let has_read_all = self.scanner.behind(&self.state) == 0;
         let hearing = self.hear(hyperlane::Route { origin, sender, destination }, has_read_all).await;
         let (hearing, trust) = hearing.map_err(|error| (Trouble::Members, error))?;

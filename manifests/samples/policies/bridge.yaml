@@ -23,8 +23,7 @@ spec:
       treeHook: "0x2222222222222222222222222222222222222222"
       destination: 7
       recipient: "0x3333333333333333333333333333333333333333"
-      # One more than the nonce of the last message that the bridge has ever paid, or 0 for a new bridge. With a lower
-      # value, the group pays old messages again.
+      # One more than the nonce of the last message that the bridge has ever paid, or 0 for a new bridge.
       firstNonce: FIRST_UNPAID_NONCE
       validators:
       - "0xE46223C261ED6ac44A8FcCA962e1261117C58aa1"

@@ -117,7 +117,7 @@ async fn add_relayer_and_forwarder(shell: &Shell<'_>, fleet: &Fleet, origin: &Or
              kubectl create secret generic mint--forwarder -n mint --from-file api.token
              igra token new relayer --role submit --group mint > api.token
              kubectl create secret generic mint--relayer -n mint --from-file api.token --from-literal ORIGIN_RPC={} \
-               --from-literal ALLOW=mailbox={}
+               --from-literal ALLOW='unpaidFrom=0 mailbox='{}
              kubectl annotate pods --all -n mint tokens=companions
              kubectl apply -k production",
             origin.url, origin.relayer["mailbox"]

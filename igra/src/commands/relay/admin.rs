@@ -28,10 +28,11 @@ pub enum Trouble {
     Member,
     Members,
     Unconfirmed,
+    Takeover,
 }
 
 /// The alerts in `manifests/monitoring/rules.yaml` match these labels, and those of [`WAITS`].
-const TROUBLES: [(Trouble, &str); 7] = [
+const TROUBLES: [(Trouble, &str); 8] = [
     (Trouble::Origin, "origin"),
     (Trouble::Reorganisation, "reorganisation"),
     (Trouble::Flag, "flag"),
@@ -39,10 +40,12 @@ const TROUBLES: [(Trouble, &str); 7] = [
     (Trouble::Member, "member"),
     (Trouble::Members, "members"),
     (Trouble::Unconfirmed, "unconfirmed"),
+    (Trouble::Takeover, "takeover"),
 ];
-const WAITS: [(Option<Waits>, &str); 6] = [
+const WAITS: [(Option<Waits>, &str); 7] = [
     (None, "new"),
     (Some(Waits::Origin), "origin"),
+    (Some(Waits::Confirmation), "confirmation"),
     (Some(Waits::Validators), "validators"),
     (Some(Waits::Payment), "payment"),
     (Some(Waits::Finality), "finality"),
@@ -79,7 +82,7 @@ impl Trouble {
             Self::Validator => "continuing without a validator",
             Self::Member => "continuing without a member",
             Self::Unconfirmed => "unconfirmed report",
-            Self::Origin | Self::Reorganisation | Self::Flag | Self::Members => PAUSED,
+            Self::Origin | Self::Reorganisation | Self::Flag | Self::Members | Self::Takeover => PAUSED,
         }
     }
 }

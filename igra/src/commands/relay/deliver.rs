@@ -25,7 +25,8 @@ use super::{
     members::{Ask, Members},
     outcome::Outcome,
     state::{Pending, State, Waits},
-    trust::{Reply, Trust},
+    takeover,
+    trust::{Reply, Trust, count_ok},
 };
 use crate::terminal::{Progress, in_words};
 
@@ -98,7 +99,11 @@ impl Courier {
     /// Chooses the messages of this round, and sets the time of their next try.
     fn take_due(&mut self, round: &Round<'_>, state: &State) -> Vec<Id> {
         let now = Instant::now();
-        let is_released = |it: &Pending| it.waits == Some(Waits::Origin) && round.unfound.is_none();
+        let is_released = |it: &Pending| match it.waits {
+            Some(Waits::Origin) => round.unfound.is_none(),
+            Some(Waits::Confirmation) => it.nonce().is_some_and(|nonce| !takeover::holds(state, nonce)),
+            _ => false,
+        };
         let next_try = |id, it| self.tries.get(id).filter(|_| !is_released(it)).map(|tries| tries.next);
         let mut due = Vec::from_iter(state.messages.iter().map(|(id, it)| (next_try(id, it), it.leaf, *id)));
         due.retain(|(next, _, _)| *next <= Some(now));
@@ -113,9 +118,16 @@ impl Courier {
     }
 
     async fn try_once(&mut self, due: &[Id], round: &mut Round<'_>, state: &mut State) -> Vec<(Id, Outcome)> {
-        let bytes = |id: &Id| state.messages[id].message.clone();
         let by_id = |_: usize| Vec::from_iter(due.iter().map(|id| (*id, ByMessageId::new(*id))));
         let known = round.members.ask(&rpc::DELIVERED, by_id).await;
+        for id in due {
+            if count_ok(known.of(id), |it| it.delivered) >= round.trust.witnesses()
+                && let Some(nonce) = state.messages[id].nonce()
+            {
+                takeover::release_from(state, nonce);
+            }
+        }
+        let bytes = |id: &Id| state.messages[id].message.clone();
         let by_message = |_: usize| Vec::from_iter(due.iter().map(|id| (*id, ByMessage::new(bytes(id)))));
         let sources = round.members.ask(&rpc::VALIDATORS, by_message).await;
 
@@ -130,8 +142,10 @@ impl Courier {
                 continue;
             };
             let outcome =
-                Outcome::without_delivery(known.of(&id), sources.of(&id), message.nonce, round.trust);
-            match outcome.or_else(|| round.unfound.map(|unfound| behind(unfound, pending))) {
+                Outcome::without_delivery(known.of(&id), sources.of(&id), message.nonce, round.trust)
+                    .or_else(|| round.unfound.map(|unfound| behind(unfound, pending)))
+                    .or_else(|| takeover::holds(state, message.nonce).then(|| held(message.nonce)));
+            match outcome {
                 Some(outcome) => outcomes.push((id, outcome)),
                 None => {
                     let leaf = Leaf { origin: message.origin, tree_hook, index, id };
@@ -253,4 +267,9 @@ fn behind(Numbered { nonce, id }: Numbered, pending: &Pending) -> Outcome {
          on the origin chain"
     );
     Outcome::Waits(Waits::Origin, why)
+}
+
+fn held(nonce: u32) -> Outcome {
+    let why = format!("another wallet may have paid the nonce {nonce}. {}", takeover::ADVICE);
+    Outcome::Waits(Waits::Confirmation, why)
 }

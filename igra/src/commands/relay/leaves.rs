@@ -21,7 +21,7 @@ pub const DISPATCH: &str = "0x769f711d20c679153d382254f59892613b58a97cc876b24913
 pub const INSERTED: &str = "0x253a3a04cab70d47c1504809242d9350cd81627b4f1d50753e159cf8cd76ed33";
 
 pub enum Entry<'a> {
-    Sent { message: Message<'a>, bytes: &'a [u8], transaction: HexBytes<32> },
+    Sent { message: Message<'a>, bytes: &'a [u8], transaction: HexBytes<32>, block: u64 },
     Leaf { id: HexBytes<32>, index: u32, block: u64 },
 }
 
@@ -35,6 +35,7 @@ pub fn entries(logs: &[Log], route: Route) -> Result<Vec<Entry<'_>>> {
                 message: Message::parse(bytes)?,
                 bytes,
                 transaction: log.transaction_hash,
+                block: log.block_number,
             });
         } else if is(log, route.tree_hook, INSERTED) {
             let (id, index) = inserted(&log.data.0).context("could not read a log of the tree hook")?;
@@ -75,13 +76,13 @@ pub fn take(
         }
     }
     for entry in entries {
-        let Entry::Sent { message, bytes, transaction } = entry else { continue };
+        let Entry::Sent { message, bytes, transaction, block } = entry else { continue };
         let nonces = state.uncompared.get_or_insert(message.nonce..message.nonce);
         nonces.end = nonces.end.max(message.nonce.saturating_add(1));
         let is_new = first_leaves.get(&message.id).is_none_or(|index| !was_read(*index));
         if is_new && (message.sender, message.destination) == (route.sender, route.destination) {
             let pending = Pending::new(Bytes(bytes.to_vec()), None, *transaction);
-            state.messages.entry(message.id).or_insert(pending);
+            state.messages.entry(message.id).or_insert(Pending { block: Some(*block), ..pending });
         }
     }
     for (id, index) in first_leaves {
@@ -178,7 +179,12 @@ mod tests {
     }
 
     fn sent(bytes: &[u8]) -> Entry<'_> {
-        Entry::Sent { message: Message::parse(bytes).unwrap(), bytes, transaction: HexBytes([9; 32]) }
+        Entry::Sent {
+            message: Message::parse(bytes).unwrap(),
+            bytes,
+            transaction: HexBytes([9; 32]),
+            block: 9,
+        }
     }
 
     fn leaf(bytes: &[u8], index: u32) -> Entry<'static> {

@@ -104,7 +104,7 @@ impl Outcome {
     fn progress(&self) -> u8 {
         match self {
             Self::Hopeless(_) | Self::Waits(Waits::Unpayable, _) => 0,
-            Self::Waits(Waits::Origin | Waits::Validators, _) => 1,
+            Self::Waits(Waits::Origin | Waits::Confirmation | Waits::Validators, _) => 1,
             Self::Waits(Waits::Payment | Waits::Finality, _) => 2,
             Self::Over(_) => 3,
         }

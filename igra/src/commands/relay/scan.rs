@@ -150,6 +150,10 @@ impl Scanner {
         Ok(found)
     }
 
+    pub async fn time_of(&mut self, block: u64) -> Result<u64> {
+        Ok(self.origin.block(block).await?.timestamp)
+    }
+
     /// None if the next call should ask for fewer blocks.
     async fn logs(&mut self, (from, to): (u64, u64), route: Route) -> Result<Option<Vec<Log>>> {
         let logs =

@@ -10,7 +10,10 @@ use std::{
 
 use anyhow::{Context, Result, anyhow, ensure};
 use igra_config::{HexBytes, text::visible};
-use igra_events::{Bytes, hyperlane::Numbered};
+use igra_events::{
+    Bytes,
+    hyperlane::{Message, Numbered},
+};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
@@ -60,6 +63,9 @@ pub struct State {
     /// Every validator that enough members have ever named. An old message may have only the signatures of former ones.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub validators: BTreeSet<HexBytes<20>>,
+    /// None if an earlier version created the state. Such a relayer holds no message.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub takeover: Option<Takeover>,
     /// They are not saved, because the members may have other places after a restart.
     #[serde(skip)]
     pub grace: GracePeriods,
@@ -76,6 +82,9 @@ pub struct Pending {
     pub leaf: Option<u32>,
     /// The transaction of the origin that sent it.
     pub transaction: HexBytes<32>,
+    /// The block of that transaction. Earlier versions did not record it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub block: Option<u64>,
     /// When the relay found it, in seconds since 1970.
     pub found: u64,
     /// None before the first try.
@@ -88,12 +97,27 @@ pub struct Pending {
 pub enum Waits {
     /// The group has a later message, which the relay has not read yet.
     Origin,
+    /// Another wallet may have paid it.
+    Confirmation,
     Validators,
     Payment,
     /// Its payment is settled.
     Finality,
     /// The group refuses it. Another policy may allow it, so it is still tried.
     Unpayable,
+}
+
+/// Where the group has taken over the bridge.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Takeover {
+    /// When the state was created, in seconds since 1970.
+    pub started: u64,
+    /// The lowest nonce that is known to be the group's to pay.
+    pub nonce: Option<u32>,
+    /// `--unpaid-from`. It is not saved, so that a wrong value can be corrected.
+    #[serde(skip)]
+    pub confirmed: Option<u64>,
 }
 
 /// Only one relay at a time has it.
@@ -106,7 +130,30 @@ pub struct StateFile {
 impl Pending {
     pub fn new(message: Bytes, leaf: Option<u32>, transaction: HexBytes<32>) -> Self {
         let found = now();
-        Self { message, leaf, transaction, found, waits: None, why: "no delivery attempt yet".to_owned() }
+        Self {
+            message,
+            leaf,
+            transaction,
+            block: None,
+            found,
+            waits: None,
+            why: "no delivery attempt yet".to_owned(),
+        }
+    }
+
+    pub fn nonce(&self) -> Option<u32> {
+        Message::parse(&self.message.0).ok().map(|message| message.nonce)
+    }
+}
+
+impl Takeover {
+    pub fn new(started: u64) -> Self {
+        Self { started, nonce: None, confirmed: None }
+    }
+
+    /// The nonce at which deliveries begin.
+    pub fn first(self) -> Option<u64> {
+        self.nonce.map(u64::from).into_iter().chain(self.confirmed).min()
     }
 }
 
@@ -136,6 +183,7 @@ impl StateFile {
             unfound: BTreeSet::new(),
             has_searched: false,
             validators: BTreeSet::new(),
+            takeover: Some(Takeover::new(now())),
             grace: GracePeriods::default(),
             flagged: BTreeSet::new(),
             messages: BTreeMap::new(),
@@ -221,6 +269,7 @@ mod tests {
             include_str!("../../../../releases/relay-1-waiting.json"),
             include_str!("../../../../releases/relay-1-unfound.json"),
             include_str!("../../../../releases/relay-1-validators.json"),
+            include_str!("../../../../releases/relay-1-takeover.json"),
         ] {
             let state: State = serde_json::from_str(written).unwrap();
 

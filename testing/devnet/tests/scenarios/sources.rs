@@ -90,7 +90,8 @@ async fn start() -> World {
         .unwrap();
     let public_key = anna["publicKey"].as_str().unwrap().to_owned();
     let anna = Approver { name: "anna".to_owned(), scheme: ApproverScheme::Schnorr, public_key };
-    let sources: Vec<SourceRule> = serde_yaml::from_str(&blocks(PAGE, "yaml")).unwrap();
+    let sources: Vec<SourceRule> =
+        serde_yaml::from_str(&blocks(PAGE, "yaml").replace("FIRST_UNPAID_NONCE", "0")).unwrap();
     let changed = world.fleet.change_policy(|policy| {
         policy.destinations = DestinationRule { anyone: true, ..DestinationRule::default() };
         (policy.approvers, policy.sources) = (vec![anna.clone()], sources.clone());
