@@ -17,12 +17,12 @@ pub async fn pays_nothing_forbidden(stage: &Stage) -> Result<String> {
     follow_the_guide(shell, payee, false, |policy| policy + "  guardians: [desk]\n").await?;
     stage.node.fund(&shell.fleet().await?.address()?, "100").await?;
     stage.node.mine(150).await?;
-    stage.with_more_blocks(play(shell, payee)).await?;
+    let outcome = stage.with_more_blocks(play(shell, payee)).await?;
     stage.kubectl.remove_group(GROUP, GROUP).await?;
-    Ok("the freeze, the cancel and the timelock came back, and the group pays again".to_owned())
+    Ok(outcome)
 }
 
-async fn play(shell: &Shell<'_>, payee: &str) -> Result<()> {
+async fn play(shell: &Shell<'_>, payee: &str) -> Result<String> {
     let newcomer = recipient::new_address();
     let [paid, frozen, cancelled, timelocked] = [
         (payee, 1, "paid"),
@@ -70,7 +70,8 @@ async fn play(shell: &Shell<'_>, payee: &str) -> Result<()> {
     );
     amounts.sort_unstable();
     ensure!(amounts == [1, 2], "the payee has {amounts:?}");
-    shell.has_coins(&newcomer, 0).await.map(drop)
+    shell.has_coins(&newcomer, 0).await?;
+    Ok("the freeze, the cancel and the timelock came back, and the group pays again".to_owned())
 }
 
 async fn change_policy(shell: &Shell<'_>, change: impl FnOnce(&mut Value)) -> Result<()> {
