@@ -4581,6 +4581,38 @@ spec:
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
+  name: delete-database.igra-operator.igra-system
+  labels:
+    app.kubernetes.io/instance: igra
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: igra-operator-0.3.0
+  annotations: {helm.sh/resource-policy: keep}
+spec:
+  matchConstraints:
+    objectSelector:
+      matchLabels: {app.kubernetes.io/managed-by: igra-operator}
+      matchExpressions: [{key: igra.dev/member, operator: Exists}]
+    resourceRules:
+    - {apiGroups: [""], apiVersions: [v1], resources: [persistentvolumeclaims], operations: [DELETE]}
+  matchConditions:
+  - name: has-a-volume
+    expression: oldObject.spec.?volumeName.orValue('') != ''
+  validations:
+  - expression: >-
+      oldObject.metadata.?annotations[?'igra.dev/confirm-delete'].orValue('') == oldObject.metadata.name ||
+      namespaceObject.status.phase == 'Terminating'
+    reason: Forbidden
+    messageExpression: >-
+      ('this PVC holds the database of a member, with its halts, freezes, cancels and audit log. ' +
+      'To confirm, first run: kubectl annotate pvc %s -n %s --overwrite igra.dev/confirm-delete=%s')
+      .format([oldObject.metadata.name, request.namespace, oldObject.metadata.name])
+---
+# Source: igra-operator/templates/admission-deletion.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
   name: delete-definition.igra-operator.igra-system
   labels:
     app.kubernetes.io/instance: igra
@@ -4797,6 +4829,22 @@ metadata:
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: delete-keys.igra-operator.igra-system
+  validationActions: [Deny]
+---
+# Source: igra-operator/templates/admission-deletion.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: delete-database.igra-operator.igra-system
+  labels:
+    app.kubernetes.io/instance: igra
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.3.0
+    helm.sh/chart: igra-operator-0.3.0
+  annotations: {helm.sh/resource-policy: keep}
+spec:
+  policyName: delete-database.igra-operator.igra-system
   validationActions: [Deny]
 ---
 # Source: igra-operator/templates/admission-deletion.yaml

@@ -169,6 +169,21 @@ groups:
         it has enough members in other clusters.
       runbook: docs/runbook.md#no-signer-is-running
 
+  # The range keeps a restart of the operator from resetting the 12 hours.
+  - alert: IgraSuspendedTooLong
+    expr: |
+      max by (namespace, group) (
+        label_replace(last_over_time(igra_operator_group_suspended[10m]), "namespace", "$1", "exported_namespace", "(.+)")
+      ) == 1
+    for: 12h
+    labels: {severity: warning}
+    annotations:
+      summary: Group {{ $labels.group }} is still suspended
+      description: >-
+        All signers of {{ $labels.namespace }}/{{ $labels.group }} in this cluster have been suspended for 12 hours.
+        If no member runs within the Kaspa node's pruning window, payments will need a manual repair.
+      runbook: docs/runbook.md#no-signer-is-running
+
   - alert: IgraSignerDown
     expr: up{job="igra-signer"} == 0
     for: 5m
@@ -341,6 +356,18 @@ groups:
         The system clock of the signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} differs from
         the Kaspa chain's time by {{ humanizeDuration $value }}. Deadlines and spending limits depend on this clock.
       runbook: docs/runbook.md#a-clock-is-wrong
+
+  # The score jumps when a Kaspa node returns or catches up, so `for` is longer than the range.
+  - alert: IgraChainTooFast
+    expr: max by (namespace, group) (delta(igra_node_virtual_daa_score[10m]) / 600 and igra_node_synced == 1) > 15
+    for: 30m
+    labels: {severity: warning}
+    annotations:
+      summary: The Kaspa chain of group {{ $labels.group }} is faster than Igra assumes
+      description: >-
+        The chain of {{ $labels.namespace }}/{{ $labels.group }} grows by {{ humanize $value }} blocks per second instead
+        of ten. Confirmation depths and a reserve's timelocks end sooner than intended.
+      runbook: docs/runbook.md#the-chain-is-too-fast
 
   - alert: IgraFileRefused
     expr: igra_file_refused == 1
@@ -663,7 +690,9 @@ groups:
     labels: {severity: warning}
     annotations:
       summary: Group {{ $labels.group }} keeps funds that belong in its reserve
-      description: The balance of {{ $labels.namespace }}/{{ $labels.group }} has been above reserve.high for two hours.
+      description: >-
+        The balance of {{ $labels.namespace }}/{{ $labels.group }} has been above reserve.high for two hours. If a request
+        keeps the funds there, `igra status` names it.
       runbook: docs/runbook.md#the-reserve-does-not-refill-the-group
 
   - alert: IgraRefillJobDown
