@@ -185,8 +185,8 @@ impl Relay {
         let token = urls.access().map(|access| access.token()).transpose()?;
         let route = Route { mailbox, tree_hook, sender, destination };
         let (file, mut state) = StateFile::open(&self.state, route, from_block)?;
-        if let Some(takeover) = &mut state.takeover {
-            takeover.confirmed = self.unpaid_from.or(self.urls.allowed().least("unpaidFrom"));
+        if let Some(nonce) = self.unpaid_from.or(self.urls.allowed().greatest("unpaidFrom")) {
+            state.takeover.get_or_insert(state::Takeover::new(0)).confirmed = Some(nonce);
         }
         Ok(Running {
             file,

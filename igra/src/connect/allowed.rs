@@ -41,6 +41,11 @@ impl Allowed {
         self.listed::<u64>(field).into_iter().min().filter(|_| self.secret.is_some())
     }
 
+    /// The largest value that a companion's Secret lists.
+    pub fn greatest(&self, field: &str) -> Option<u64> {
+        self.listed::<u64>(field).into_iter().max().filter(|_| self.secret.is_some())
+    }
+
     pub fn at_least_as_long(self, field: &str, value: Duration) -> Self {
         self.require(field, [humantime::Duration::from(value)], |value, least| **value >= **least)
     }

@@ -151,9 +151,9 @@ impl Takeover {
         Self { started, nonce: None, confirmed: None }
     }
 
-    /// The nonce at which deliveries begin.
+    /// The nonce at which deliveries begin. A person's word wins, because the group may have paid an old message by mistake.
     pub fn first(self) -> Option<u64> {
-        self.nonce.map(u64::from).into_iter().chain(self.confirmed).min()
+        self.confirmed.or(self.nonce.map(u64::from))
     }
 }
 

@@ -10,8 +10,8 @@ use super::state::{State, Waits};
 /// A message may be this much older than the relayer, because clocks differ and a pod takes time to start.
 const TOLERANCE_SECONDS: u64 = 600;
 
-pub const ADVICE: &str = "Raise firstNonce in the policy above the last paid nonce. Confirm the first unpaid nonce \
-    with --unpaid-from NONCE, or add unpaidFrom=NONCE to ALLOW in the relayer's Secret and delete its pod";
+pub const ADVICE: &str = "Stop that wallet, and raise firstNonce in the policy above its last paid nonce. Confirm the \
+    first unpaid nonce with --unpaid-from NONCE, or add unpaidFrom=NONCE to ALLOW in the relayer's Secret and delete its pod";
 
 pub fn holds(state: &State, nonce: u32) -> bool {
     state.takeover.is_some_and(|it| it.first().is_none_or(|first| u64::from(nonce) < first))
@@ -96,6 +96,16 @@ mod tests {
         state.takeover.as_mut().unwrap().confirmed = Some(4);
 
         assert_eq!((cause(&mut state).await, holds(&state, 3), holds(&state, 4)), (None, true, false));
+    }
+
+    #[test]
+    fn an_old_message_that_was_paid_by_mistake_releases_none_below_the_confirmed_nonce() {
+        let mut state = state_with(&[]);
+        state.takeover.as_mut().unwrap().confirmed = Some(812);
+
+        release_from(&mut state, 3);
+
+        assert_eq!([4, 811, 812].map(|nonce| holds(&state, nonce)), [true, true, false]);
     }
 
     #[test]
