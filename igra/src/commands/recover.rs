@@ -122,7 +122,7 @@ impl Recover {
             Err(_) if was_confirmed_by_recovery(&cluster, &plan, &restored.members).await => None,
             Err(error) => return Err(error),
         };
-        check_survivors(&cluster, &plan, &restored.members).await?;
+        follow_survivors(&cluster, &mut plan, &restored.members).await?;
         let needed = needed_but_suspended(&plan, &restored.members)?;
         plan.show();
         if !needed.is_empty() {
@@ -258,15 +258,20 @@ async fn was_confirmed_by_recovery(cluster: &Cluster, plan: &Plan, with_keys: &[
 }
 
 /// A member that has kept its database may know a previous policy that is newer than the backup, and forbids more.
-async fn check_survivors(cluster: &Cluster, plan: &Plan, with_keys: &[String]) -> Result<()> {
-    for name in with_keys.iter().filter(|_| plan.previous.is_some() && plan.new_group.is_none()) {
+async fn follow_survivors(cluster: &Cluster, plan: &mut Plan, with_keys: &[String]) -> Result<()> {
+    let (Some(previous), None) = (&mut plan.previous, &plan.new_group) else { return Ok(()) };
+    for name in with_keys {
         let view = PodExec::new(cluster, &plan.group, name).status("policy").await;
-        let Some(previous) = view.ok().and_then(|view| view.signed_policy?.baseline) else { continue };
-        ensure!(
-            plan.older.iter().any(|known| known.hash() == previous),
-            "{name} still enforces the previous policy {previous}, which the backup lacks. Run `igra backup` with \
-             the same location, and then this command again"
-        );
+        let Some(hash) = view.ok().and_then(|view| view.signed_policy?.baseline) else { continue };
+        let enforced = plan.older.iter().find(|known| known.hash() == hash).with_context(|| {
+            format!(
+                "{name} still enforces the previous policy {hash}, which the backup lacks. Run `igra backup` \
+                 with the same location, and then this command again"
+            )
+        })?;
+        if enforced.binding().serial > previous.binding().serial {
+            *previous = enforced.clone();
+        }
     }
     Ok(())
 }
