@@ -174,7 +174,7 @@ export class Client {
         const message = `the transaction ${old.transaction} has paid the request ${id}, so it is not replaced`;
         throw new Refused(message, "already_paid", { event, transaction: old.transaction });
       }
-      if (old?.state !== "void") {
+      if (old ? old.state !== "void" : id === payment.id) {
         throw new Refused(`${id} may still be paid: cancel it, and wait until it is final`, "not_void", { event });
       }
     }

@@ -153,7 +153,7 @@ class Client:
             if old and old.is_paid:
                 message = f"the transaction {old.transaction} has paid the request {replaced}, so it is not replaced"
                 raise Refused(message, "already_paid", {**details, "transaction": old.transaction})
-            if not old or old.state != "void":
+            if old.state != "void" if old else replaced == id:
                 message = f"{replaced} may still be paid: cancel it, and wait until it is final"
                 raise Refused(message, "not_void", details)
         return self.pay(_signing.replacement_id(id), recipient, amount_sompi, memo=memo, deadline=deadline)

@@ -29,7 +29,13 @@ pub async fn void(payer: &mut Payer, target: &Target, old: &str, timeout: Durati
              {old} --source {other}"
         );
         let elsewhere = Replacement::of(&other, old).find(payer.wallet.network, &mut payer.signers).await;
-        ensure!(!elsewhere.exists(), "the source {other} has already replaced {old}. {}", elsewhere.advice());
+        ensure!(
+            !elsewhere.exists(),
+            "the source {other} has already replaced {old}. {}. If that is a different invoice, wait until yours is void, and \
+             pass --id {} instead of --replaces",
+            elsewhere.advice(),
+            id_after(old)
+        );
     }
     let events = known_ids::ask_all(payer, &source, old).await?;
     // With a mistyped id, the real request would stay open.
