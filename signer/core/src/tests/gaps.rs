@@ -577,6 +577,7 @@ fn a_signer_whose_coins_are_swept_leaves_quarantine_as_soon_as_its_gap_is_closed
         synced: true,
     };
     signer.take(Input::Wallet(update));
+    signer.confirm_records();
     assert_eq!(signer.coordinator.facts().missing(), [Missing::History]);
 
     tells(&mut signer, 0, vec![ended(1, PAID)]);

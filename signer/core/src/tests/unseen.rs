@@ -267,7 +267,10 @@ fn a_coin_of_an_unseen_transaction_is_not_swept_before_its_sweep_is_final() {
 
     shows(&mut signer, &left);
 
-    assert_eq!(signer.coordinator.facts().missing(), [Missing::Coins { unswept: 1, of: 2 }]);
+    assert_eq!(
+        signer.coordinator.facts().missing(),
+        [Missing::Coins { unswept: 1, of: 2 }, Missing::Confirmation]
+    );
 }
 
 #[test]

@@ -147,7 +147,7 @@ fn a_payment_leaves_the_store_after_a_week_by_both_the_chain_and_the_clock() {
 #[test]
 fn a_payment_that_a_wrong_clock_dated_far_ahead_does_not_count_until_then() {
     let mut signer = paid_at(one_in(MINUTE), 100, 101);
-    signer.now.utc.0 -= 30 * DAY;
+    signer.now.utc.0 -= 10 * DAY;
 
     signer.accept(2, 30_000, 30_001, &[]);
 

@@ -34,13 +34,13 @@ async fn orders_need_the_role_admin_and_a_reason_and_say_when_nothing_is_to_be_d
 
     assert_eq!((status, &cleared["halt"]), (StatusCode::OK, &json!(null)));
     let reason = json!({"reason": "the disk was replaced"}).to_string();
-    for path in
-        ["/v1/halt/clear", "/v1/quarantine/release", "/v1/quarantine/confirm", "/v1/predecessor/release"]
-    {
+    for path in ["/v1/halt/clear", "/v1/quarantine/release", "/v1/predecessor/release"] {
         let (status, body) = order(path, ADMIN, &reason).await;
         assert_eq!((status, refused(&body).0.as_str()), (StatusCode::CONFLICT, "nothing_to_do"));
         assert_eq!(body["details"]["why"], "nothing_to_clear");
     }
+    let (status, body) = order("/v1/quarantine/confirm", ADMIN, &reason).await;
+    assert_eq!((status, &body["details"]["why"]), (StatusCode::CONFLICT, &json!("not_followed")));
 }
 
 #[tokio::test]
