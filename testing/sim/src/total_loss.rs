@@ -24,7 +24,7 @@ pub(crate) struct TotalLoss {
     /// How many durable batches each disk had.
     backup: BTreeMap<MemberIndex, usize>,
     facts: BTreeMap<u64, Fact>,
-    /// The members that waited for a confirmation at the last block.
+    /// The members for which the peers have reported their health.
     unconfirmed: BTreeSet<MemberIndex>,
     pub has_happened: bool,
 }
@@ -77,7 +77,8 @@ impl<R: Rules> World<R> {
         }
     }
 
-    /// Lets the peers report their health to a member that has lost records. If that is not enough, confirms its store.
+    /// Lets the peers report their health to a member that waits only for a confirmation. If that is not enough, its
+    /// administrator gives one.
     pub(crate) fn confirm_stores(&mut self) {
         if self.checks.went_back.is_empty() && self.scenario.faulty.is_empty() {
             return;
@@ -85,9 +86,10 @@ impl<R: Rules> World<R> {
         for member in self.members() {
             let signer = self.signers[&member].coordinator.as_ref();
             let quarantine = signer.and_then(|signer| signer.view().quarantine);
-            if !quarantine.is_some_and(|quarantine| quarantine.needs_confirmation()) {
-                self.total_loss.unconfirmed.remove(&member);
-            } else if self.total_loss.unconfirmed.insert(member) {
+            if quarantine.is_none_or(|quarantine| quarantine.missing != [Missing::Confirmation]) {
+                continue;
+            }
+            if self.total_loss.unconfirmed.insert(member) {
                 self.members().into_iter().for_each(|peer| self.input(peer, Input::TellHealth));
             } else {
                 self.input(member, Input::ConfirmRecords { reason: "nothing was forbidden".to_owned() });
