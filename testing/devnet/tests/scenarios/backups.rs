@@ -3,13 +3,14 @@
 use std::{fs, future::pending, process::Stdio, time::Duration};
 
 use anyhow::{Result, ensure};
+use igra_config::SIGNED_POLICY_FILE;
 use igra_devnet::{Fleet, Profile, Testbed, TestbedOptions, signer_binary};
 use igra_group::{SOMPI_PER_KAS, Sompi};
 use serde_json::json;
 use tokio::{
     io::{AsyncBufReadExt, BufReader},
     process::{Child, ChildStderr, Command},
-    time::timeout,
+    time::{sleep, timeout},
 };
 
 const SAVED: &str = "new audit log entries";
@@ -22,8 +23,7 @@ async fn old_backups_give_way_to_new_ones_but_not_to_restarts_or_to_members_with
     let work = async |testbed: &mut Testbed| {
         let fleet = &mut testbed.fleet;
         write_manifests(fleet)?;
-
-        fleet.change_policy(|policy| policy.restrictions.guardians = vec!["desk".to_owned()])?;
+        name_a_guardian(fleet).await?;
 
         let first = back_up_until(fleet, "1h", &[SAVED]).await?;
         let restarted = back_up_until(fleet, "1h", &[SAVED]).await?;
@@ -46,6 +46,29 @@ async fn old_backups_give_way_to_new_ones_but_not_to_restarts_or_to_members_with
     assert_eq!((first, restarted), (vec![1], vec![1, 2]));
     assert!(repeated[0] >= 3, "{repeated:?}");
     assert_eq!(after_loss, before_loss);
+}
+
+async fn name_a_guardian(fleet: &Fleet) -> Result<()> {
+    fleet.change_policy(|policy| policy.restrictions.guardians = vec!["desk".to_owned()])?;
+    for (owner, file) in [("anna", "alpha/policy.yaml --out next.yaml"), ("bo", "next.yaml")] {
+        let sign =
+            format!("policy sign {file} --old {SIGNED_POLICY_FILE} --yes --key {owner}/keys/signing.key");
+        let mut igra = Command::new(signer_binary(None)?.with_file_name("igra"));
+        let signed = igra.args(sign.split(' ')).current_dir(fleet.folder()).output().await?;
+        ensure!(signed.status.success(), "{}", String::from_utf8_lossy(&signed.stderr));
+    }
+    for signer in &fleet.signers {
+        fs::copy(fleet.folder().join("next.yaml"), signer.config_file.with_file_name(SIGNED_POLICY_FILE))?;
+    }
+    let loaded = async {
+        for signer in &fleet.signers {
+            while signer.api.group().await?.body["signedPolicy"]["delayedUntil"].is_null() {
+                sleep(Duration::from_millis(200)).await;
+            }
+        }
+        Ok(())
+    };
+    timeout(Duration::from_secs(60), loaded).await?
 }
 
 async fn a_cancel_and_a_freeze_are_saved_at_once(fleet: &Fleet) -> Result<Vec<u32>> {
