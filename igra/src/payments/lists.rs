@@ -3,6 +3,7 @@
 
 mod batches;
 mod check;
+mod file;
 mod ids;
 mod known;
 mod lines;
@@ -38,7 +39,7 @@ use crate::{
     terminal::{Bar, Output, Progress, confirm},
 };
 
-#[derive(Args, Debug)]
+#[derive(Args, Debug, Default)]
 pub struct Options {
     /// Only check the list and show its total
     #[arg(long, conflicts_with = "address")]
@@ -61,6 +62,15 @@ pub struct Options {
     /// The decimal separator of a list, if an amount such as 1.250 is ambiguous: point or comma
     #[arg(long, value_name = "MARK", conflicts_with = "address")]
     decimal_mark: Option<DecimalMark>,
+    /// The column with the recipients' addresses, if a list has several: its header or its letter
+    #[arg(long, value_name = "NAME", conflicts_with = "address")]
+    address_column: Option<String>,
+    /// The column with the amounts in KAS, if the headers of a list leave a doubt: its header or its letter
+    #[arg(long, value_name = "NAME", conflicts_with = "address")]
+    amount_column: Option<String>,
+    /// The sheet to pay, if a workbook has several lists
+    #[arg(long, value_name = "NAME", conflicts_with = "address")]
+    sheet: Option<String>,
 }
 
 /// Pays the list in `file`.
@@ -78,8 +88,7 @@ pub async fn pay(
         payer.source.name,
         payer.source.needed
     );
-    let form = igra_events::list::Options { name: options.name.clone(), decimal_mark: options.decimal_mark };
-    let (mut payments, mut problems) = lines::read(file, &payer, &form)?;
+    let (mut payments, mut problems) = lines::read(file, &payer, options)?;
     let _lock = (!options.check).then(|| Lock::take(&results::file_for(file))).transpose()?;
     let predecessor = payer.predecessor().await?;
     let results =

@@ -4,31 +4,30 @@
 mod address;
 mod amount;
 mod column_names;
+mod columns;
 mod footer;
 mod head;
-mod quantities;
+mod overview;
+mod reader;
 pub mod table;
 #[cfg(test)]
 mod tests;
 mod units;
 mod words;
 
-use std::collections::{BTreeMap, BTreeSet, HashMap};
+use std::{borrow::Cow, collections::HashMap};
 
 use igra_config::text;
-use igra_group::{Network, Sompi, tagged_hash};
+use igra_group::Network;
 
 pub use self::{
-    address::address,
+    address::{address, is_in as has_address},
     amount::{Amount, DecimalMark},
-    head::id_and_amount,
+    columns::{Choice, Columns},
+    head::{id_and_amount, is_payment},
     units::check_title,
 };
-use self::{
-    head::{Columns, Head},
-    table::Row,
-    units::Extra,
-};
+use self::{head::Head, overview::Overview, reader::Reader};
 use crate::Request;
 
 /// The most lines of a file. A spreadsheet has as many rows.
@@ -106,6 +105,41 @@ pub enum ListError {
     /// The line with this number has an address, but comes before the names of the columns. It may be a payment.
     #[error("line {0} has an address, but is above the header: move or remove the line")]
     AboveHead(usize),
+    /// Two columns may have the addresses, or the amounts.
+    #[error(
+        "the columns {first} and {second} may both have the {role} to pay: choose one with --{role}-column NAME"
+    )]
+    #[non_exhaustive]
+    TwoCandidates {
+        /// `address` or `amount`.
+        role: &'static str,
+        /// The left column, for a person.
+        first: String,
+        /// The right column, for a person.
+        second: String,
+    },
+    /// No header is known to stand for amounts of KAS. The value lists the numeric columns.
+    #[error(
+        "the file has no column \"amount\", and no other column says that it has the KAS to pay. Columns with \
+         numbers: {0}. If one of them does, choose it with --amount-column NAME"
+    )]
+    UnknownAmount(String),
+    /// The header of the amounts, which is the value, has another unit.
+    #[error(
+        "the column {0} has another unit, but only KAS can be paid: add a column \"amount (KAS)\" with the converted amounts"
+    )]
+    OtherUnit(String),
+    /// A name in the [`Choice`] fits no column, or several.
+    #[error(
+        "{name} is not the header or letter of exactly one column. The header has these columns: {columns}"
+    )]
+    #[non_exhaustive]
+    UnknownColumn {
+        /// What the user has chosen.
+        name: String,
+        /// What there is, for a person.
+        columns: String,
+    },
 }
 
 /// Reads all lines as requests of one source. Empty lines are left out.
@@ -120,6 +154,70 @@ pub fn read_with(
     network: Network,
     options: &Options,
 ) -> Result<List, ListError> {
+    read_chosen(content, source, network, options, &Choice::default()).map(|(list, _)| list)
+}
+
+/// The same with the user's choice of columns. It also returns lines for a person to read before paying: the titles, the
+/// columns used, and a summary of the others.
+pub fn read_chosen(
+    content: &[u8],
+    source: &str,
+    network: Network,
+    options: &Options,
+    choice: &Choice,
+) -> Result<(List, Vec<String>), ListError> {
+    let mut notes = Vec::new();
+    let text = decode(content, &mut notes)?;
+    let head = Head::find(&text, choice)?;
+    let mut columns = Columns::below(&head, choice)?;
+    // Some templates have a column "id" that stays empty for KAS.
+    columns.id = columns
+        .id
+        .filter(|id| options.name.is_none() || head.payments().any(|row| !row.field(*id).is_empty()));
+    match (columns.id, &options.name) {
+        (None, None) => return Err(ListError::NoIds),
+        (Some(_), Some(_)) => return Err(ListError::NeedlessName),
+        (_, _) => {}
+    }
+    notes.extend(
+        head.titles()
+            .last()
+            .map(|row| format!("the text above the header is ignored, up to line {}", row.number)),
+    );
+    let mut reader = Reader::new(&head, columns, source, network, options);
+    let (mut lines, mut below, mut overview) = (Vec::new(), Vec::new(), Overview::default());
+    for row in head.rows() {
+        let row = row?;
+        if choice.address_column.is_none() {
+            columns.check_one_address(&head, &row)?;
+        }
+        let (number, request) = (row.number, reader.request(&row));
+        if request.is_ok() || address::is_in(row.text) {
+            overview.add(&row, &columns);
+            below.clear();
+        } else if row.fields().take(columns.width).all(amount::is_zero) {
+            let note = row.fields().find(|field| !amount::is_zero(field));
+            notes.extend(
+                note.map(|note| format!("line {number} has only a note beside the table: {}", quoted(note))),
+            );
+            continue;
+        } else {
+            below.push(row);
+        }
+        lines.push(Line { number, request });
+    }
+    reader.refuse_doubtful(&mut lines);
+    let amount_name = head.name(columns.amount);
+    notes.extend(footer::take(&below, &mut lines, (columns, amount_name), options.decimal_mark));
+    refuse_repeated_ids(&mut lines);
+    let refused_titles = head.titles().filter_map(|row| {
+        Some(Line { number: row.number, request: Err(check_title(&row.joined(" "), amount_name).err()?) })
+    });
+    lines.splice(..0, refused_titles);
+    Ok((List { lines, ignored: reader.ignored(), notes }, overview.lines(&head, &columns)))
+}
+
+fn decode<'a>(content: &'a [u8], notes: &mut Vec<String>) -> Result<Cow<'a, str>, ListError> {
     if content.len() > MAX_BYTES {
         return Err(ListError::TooLong);
     }
@@ -129,7 +227,6 @@ pub fn read_with(
     {
         return Err(ListError::Encoding);
     }
-    let mut notes = Vec::new();
     let text = text::unicode(content).unwrap_or_else(|| {
         notes.push("the file is not Unicode, so it is read as Windows-1252".to_owned());
         text::windows(content)
@@ -138,155 +235,7 @@ pub fn read_with(
     if text.lines().nth(MAX_LINES).is_some() {
         return Err(ListError::TooLong);
     }
-    let Head { columns, rows, extras, refused, titles } = head::find(&text, options.name.is_some())?;
-    match (columns.id, &options.name) {
-        (None, None) => return Err(ListError::NoIds),
-        (Some(_), Some(_)) => return Err(ListError::NeedlessName),
-        (_, _) => {}
-    }
-    if titles > 0 {
-        notes.push(format!("the text above the header is ignored, up to line {titles}"));
-    }
-    let ignored = extras.iter().filter(|extra| extra.is_ignored()).map(|extra| extra.name.clone()).collect();
-    let (marks, doubtful, addresses) = Default::default();
-    let mut reader = Reader { columns, extras, source, network, options, marks, doubtful, addresses };
-    let (mut lines, mut below) = (Vec::new(), Vec::new());
-    for row in rows {
-        let row = row?;
-        let (number, request) = (row.number, reader.request(&row));
-        if request.is_ok() || address::is_in(row.text) || below.len() == footer::MAX_ROWS {
-            below.clear();
-        } else {
-            below.push(row);
-        }
-        lines.push(Line { number, request });
-    }
-    reader.refuse_doubtful(&mut lines);
-    notes.extend(footer::take(&below, &mut lines, columns, options.decimal_mark));
-    refuse_repeated_ids(&mut lines);
-    lines.splice(..0, refused);
-    Ok(List { lines, ignored, notes })
-}
-
-/// Turns rows into requests.
-struct Reader<'a> {
-    columns: Columns,
-    extras: Vec<Extra>,
-    source: &'a str,
-    network: Network,
-    options: &'a Options,
-    /// The decimal marks of the amounts that have only one reading.
-    marks: BTreeSet<DecimalMark>,
-    /// The amounts like 1.250, by line. Their mark may separate thousands.
-    doubtful: BTreeMap<usize, (DecimalMark, Sompi)>,
-    /// How often each address came in a list without ids.
-    addresses: HashMap<[u8; 32], usize>,
-}
-
-impl Reader<'_> {
-    fn request(&mut self, row: &Row<'_>) -> Result<Request, String> {
-        self.check_shape(row)?;
-        let recipient = address(row.field(self.columns.address), self.network)?;
-        let amount = self.amount(row)?;
-        let id = match self.columns.id {
-            Some(id) => row.field(id).trim_matches(text::is_invisible).to_owned(),
-            None => self.id_for(&recipient),
-        };
-        let memo = self.columns.memo.map_or("", |memo| row.field(memo)).to_owned();
-        let request = Request { source: self.source.to_owned(), id, recipient, amount, deadline: None, memo };
-        request.check_all_but_recipient().map_err(|error| match error.field.as_deref() {
-            Some("id") if request.id.is_empty() => {
-                "the id is missing. If no line has an id, add --name NAME".to_owned()
-            }
-            Some("id") => format!("{} is not a valid id: {error}", quoted(&request.id)),
-            Some("memo") => format!("{} is not a valid memo: {error}", quoted(&request.memo)),
-            _ => error.message,
-        })?;
-        Ok(request)
-    }
-
-    fn check_shape(&self, row: &Row<'_>) -> Result<(), String> {
-        let Columns { id, address, amount, memo, width, .. } = self.columns;
-        // A note may have several lines. But an open quote must not hide the payments that follow it.
-        let is_open = |(at, field): (usize, &str)| {
-            field.contains('\n')
-                && ([id, Some(address), Some(amount), memo].contains(&Some(at)) || address::is_in(field))
-        };
-        if row.fields().enumerate().any(is_open) {
-            return Err("a quote (\") opens in this line and does not close in it. Close it, or remove the line break".to_owned());
-        }
-        let count = row.fields().count();
-        if row.fields().skip(width).any(|field| !field.is_empty()) {
-            return Err("the line has more fields than the header: is there a comma in an amount or a memo?"
-                .to_owned());
-        }
-        if row.is_unfinished && count == amount + 1 && count < width {
-            return Err(
-                "the file ends at this amount, so it may be truncated. If the file is complete, add a \
-                 final newline"
-                    .to_owned(),
-            );
-        }
-        Ok(())
-    }
-
-    fn amount(&mut self, row: &Row<'_>) -> Result<Sompi, String> {
-        let text = row.field(self.columns.amount);
-        // A short row in a wide table costs only as much as its own fields.
-        self.extras.iter().zip(row.fields()).try_for_each(|(extra, _)| extra.check(row, self.network))?;
-        if let Some(next) = self.torn_off(row) {
-            return Err(format!(
-                "{text},{next} is ambiguous: one amount, or {text} KAS and another field. Write the amount with a \
-                 decimal point and without commas. If it is {text} KAS, you can also add --decimal-mark point"
-            ));
-        }
-        let Amount { sompi, mark, is_doubtful } = Amount::read(text, self.options.decimal_mark)?;
-        match mark {
-            // Spreadsheets put commas between fields only in countries that have a decimal point.
-            Some(DecimalMark::Point) if row.delimiter == b',' => drop(self.marks.insert(DecimalMark::Point)),
-            Some(mark) if is_doubtful => drop(self.doubtful.insert(row.number, (mark, sompi))),
-            mark => self.marks.extend(mark),
-        }
-        Ok(sompi)
-    }
-
-    /// The field after the amount, if it may be the amount's own digits after a comma.
-    fn torn_off<'r>(&self, row: &'r Row<'_>) -> Option<&'r str> {
-        let Columns { id, address, amount, .. } = self.columns;
-        let (whole, next) = (row.field(amount), row.field(amount + 1));
-        let number = amount::without_unit(next);
-        // A torn amount would also move the address, or take the place of the id.
-        let is_possible = row.delimiter == b','
-            && self.options.decimal_mark != Some(DecimalMark::Point)
-            && address < amount
-            && (id != Some(amount + 1) || !row.field(amount + 2).is_empty());
-        let looks_torn = amount::is_digits(whole) && number.splitn(2, '.').all(amount::is_digits);
-        (is_possible && looks_torn && row.text.contains(&format!("{whole},{next}"))).then_some(next)
-    }
-
-    /// The id depends neither on the line's place nor on its amount, so a sorted or corrected list pays nobody again.
-    fn id_for(&mut self, recipient: &str) -> String {
-        let hash = tagged_hash("igra.dev 2026 id of a line", recipient.as_bytes());
-        let count = self.addresses.entry(hash).or_default();
-        *count += 1;
-        format!("{}-{}-{count}", self.options.name.as_deref().unwrap_or_default(), hex::encode(&hash[..8]))
-    }
-
-    /// 1.250 is 1.25 KAS only if other amounts of the file show that the point is its decimal mark.
-    fn refuse_doubtful(&self, lines: &mut [Line]) {
-        for line in lines.iter_mut().filter(|line| line.request.is_ok()) {
-            let Some((mark, small)) = self.doubtful.get(&line.number) else { continue };
-            if !self.marks.iter().eq([mark]) {
-                let large = small.0.checked_mul(1000).map(|large| Sompi(large).to_string());
-                line.request = Err(format!(
-                    "the amount is ambiguous: {small} with --decimal-mark {}, or {} with --decimal-mark {}",
-                    mark.name(),
-                    large.as_deref().unwrap_or("more than all KAS"),
-                    mark.other().name()
-                ));
-            }
-        }
-    }
+    Ok(text)
 }
 
 fn refuse_repeated_ids(lines: &mut [Line]) {
@@ -302,6 +251,10 @@ fn refuse_repeated_ids(lines: &mut [Line]) {
 
 /// A text of the file for a message: short, and without side effects.
 fn quoted(text: &str) -> String {
-    let start: String = text.chars().take(100).collect();
-    format!("\"{}{}\"", text::visible(&start), if start.len() < text.len() { "…" } else { "" })
+    format!("\"{}\"", shortened(text, 100))
+}
+
+fn shortened(text: &str, letters: usize) -> String {
+    let start: String = text.chars().take(letters).collect();
+    format!("{}{}", text::visible(&start), if start.len() < text.len() { "…" } else { "" })
 }

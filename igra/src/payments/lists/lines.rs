@@ -1,6 +1,6 @@
 //! Reads a list of payments, and keeps what is known of each line.
 
-use std::{fs::File, io::Read, path::Path};
+use std::path::Path;
 
 use anyhow::{Context, Result, bail, ensure};
 use igra_api::EventAnswer;
@@ -8,12 +8,12 @@ use igra_config::text::visible;
 use igra_core::SessionState;
 use igra_events::{
     Request,
-    list::{self, Line, List, ListError, MAX_BYTES},
+    list::{Line, List},
 };
 use igra_group::{Network, Sompi};
 use igra_tx::EventKey;
 
-use super::workbook;
+use super::{Options, file};
 use crate::{
     payments::{
         follow::{Likeness, is_done},
@@ -116,19 +116,23 @@ impl Payment {
 }
 
 /// Reads the whole list. Returns its good lines, and the problems of the others.
-pub fn read(file: &Path, desk: &Payer, options: &list::Options) -> Result<(Vec<Payment>, Vec<Problem>)> {
+pub fn read(file: &Path, desk: &Payer, options: &Options) -> Result<(Vec<Payment>, Vec<Problem>)> {
     let network = desk.wallet.network;
-    let list =
-        content(file).and_then(|content| Ok(list::read_with(&content, &desk.source.name, network, options)?));
-    let List { lines, ignored, notes } =
-        list.with_context(|| format!("could not read {}", file.display()))?;
+    let (List { lines, ignored, notes }, overview) = file::read(file, &desk.source.name, network, options)
+        .with_context(|| format!("could not read {}", file.display()))?;
     let is_results = ["payer", "transaction"].iter().all(|name| ignored.iter().any(|column| column == name));
     ensure!(!is_results, "{} is the results file of a list: pass the list itself", file.display());
+    overview.iter().for_each(|line| eprintln!("{}", visible(line)));
     let progress = Progress::new();
-    if !ignored.is_empty() {
-        progress.warn(format!("these columns are ignored: {}", visible(&ignored.join(", "))));
+    // A template can have hundreds of numbered rows above its footer.
+    let omitted = MAX_SHOWN / 2..notes.len().saturating_sub(MAX_SHOWN / 2);
+    for (at, note) in notes.iter().enumerate() {
+        if !omitted.contains(&at) {
+            progress.warn(note);
+        } else if at == omitted.start {
+            progress.warn(format!("{} more lines have no payment", omitted.len()));
+        }
     }
-    notes.iter().for_each(|note| progress.warn(note));
     ensure!(!lines.is_empty(), "{} has no payments", file.display());
     let (mut payments, mut problems) = (Vec::new(), Vec::new());
     payments.try_reserve_exact(lines.len()).with_context(|| {
@@ -159,21 +163,4 @@ pub fn refuse(mut problems: Vec<Problem>) -> Result<()> {
         count @ ..=MAX_SHOWN => bail!("nothing was sent, because the list has {count} problems:{shown}"),
         count => bail!("nothing was sent, because the list has {count} problems. The first ones:{shown}"),
     }
-}
-
-/// The list as CSV. A file that is too large is refused before it is read. A pipe does not tell its size.
-fn content(file: &Path) -> Result<Vec<u8>> {
-    let opened = File::open(file)?;
-    let size = opened.metadata()?.len();
-    ensure!(size <= MAX_BYTES as u64, ListError::TooLong);
-    let mut content = Vec::with_capacity(size as usize);
-    opened.take(MAX_BYTES as u64 + 1).read_to_end(&mut content)?;
-    if !workbook::is_one(&content) {
-        return Ok(content);
-    }
-    let (text, others) = workbook::read(&content)?;
-    if !others.is_empty() {
-        Progress::new().warn(format!("these sheets are ignored: {}", visible(&others.join(", "))));
-    }
-    Ok(text.into_bytes())
 }

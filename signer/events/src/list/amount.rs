@@ -119,6 +119,28 @@ fn digits(number: &str, mark: DecimalMark) -> Option<(String, i64)> {
     is_digits(&digits).then_some((digits, i64::from(exponent) - decimals.len() as i64))
 }
 
+/// Whether a field is one number, perhaps with a sign or with any unit.
+pub(super) fn is_number(field: &str) -> bool {
+    is_bare_number(field.trim_matches(|letter: char| !letter.is_ascii_digit()))
+}
+
+/// Whether a field is a number that has at most the unit KAS.
+pub(super) fn is_bare_number(field: &str) -> bool {
+    [DecimalMark::Point, DecimalMark::Comma]
+        .into_iter()
+        .any(|mark| digits(without_unit(field), mark).is_some())
+}
+
+/// Whether a field is what the unused row of a template shows: nothing, a zero or a dash.
+pub(super) fn is_zero(field: &str) -> bool {
+    field == "-" || without_unit(field).bytes().all(|byte| b"0.,".contains(&byte))
+}
+
+pub(super) fn are_equal(first: &str, second: &str) -> bool {
+    let sompi = |text| Amount::read(text, None).ok().map(|amount| amount.sompi);
+    first == second || sompi(first).is_some_and(|first| Some(first) == sompi(second))
+}
+
 pub(super) fn without_unit(text: &str) -> &str {
     let is_blank = |letter: char| letter.is_whitespace() || is_invisible(letter);
     let text = text.trim_matches(is_blank);

@@ -21,18 +21,19 @@ pub(super) const AMOUNT: &[&str] = &[
     "amount amountkas amountinkas kasamount kas",
     "value valuekas payout payoutkas payoutamount payoutamountkas paymentamount paymentamountkas amt reward rewardkas \
      quantity qty sum sumkas total totalkas betrag betragkas montant importe monto valor",
+    "balancekas",
 ];
 
 pub(super) const MEMO: &[&str] = &["memo", "note notes description comment message purpose"];
 
-/// Whether a column with this name could have the amounts to pay.
-pub(super) fn is_amount(name: &str) -> bool {
-    AMOUNT.iter().any(|rank| is_among(&plain(name), rank))
-}
+/// A column with one of these words has neither the amounts to pay nor their currency.
+pub(super) const NO_PAYMENT: &str =
+    "fee fees txfee gebühr gebühren frais comisión taxa комиссия 手续费 手数料 수수료 price rate";
 
-/// Whether a column's name leaves no doubt that it has the amounts to pay.
-pub(super) fn is_plain_amount(name: &str) -> bool {
-    is_among(&plain(name), AMOUNT[0])
+/// The lower it is, the more surely a column with this name has the amounts to pay.
+pub(super) fn amount_rank(name: &str) -> Option<usize> {
+    let name = plain(name);
+    AMOUNT.iter().position(|rank| is_among(&name, rank))
 }
 
 /// The places of the fields with a name of the first rank that occurs.

@@ -1,23 +1,24 @@
-//! Tells the totals and remarks below the last payment from payments that lack their address.
+//! Checks the totals and counts below the last payment, and tells remarks from payments that lack their address.
 
 use igra_group::Sompi;
 
-use super::{Amount, DecimalMark, Line, head::Columns, quoted, table::Row, units, words::is_among};
+use super::{
+    Amount, Columns, DecimalMark, Line, amount, check_title, column_names::NO_PAYMENT, quoted, table::Row,
+    words,
+};
 
-/// The most rows of a footer.
-pub(super) const MAX_ROWS: usize = 50;
-
-/// The label of a total begins with one of these.
-const TOTALS: &str = "total sum grand subtotal gesamt somme soma totaal итого 合计 合計";
+/// The label of a total has one of these words.
+const TOTALS: &str = "total totals totale totales totaal totalt subtotal grand grandtotal sum suma summa summe somme soma \
+    gesamt gesamtsumme gesamtbetrag gesamtergebnis ergebnis razem toplam итог итого всего 合计 合計 总计 汇总 集計 합계";
 /// The label of the number of payments has one of these words.
-const COUNTS: &str = "count rows lines records payments payouts recipients transfers transactions";
-const REMARKS: &str = "end eof generated printed exported";
+const COUNTS: &str = "count rows lines records entries items payments payouts recipients transfers transactions \
+    withdrawals anzahl zahlungen pagos paiements";
 
 /// Removes the lines of the footer, and returns a note about each. `rows` are those of the last `lines`.
 pub(super) fn take(
     rows: &[Row<'_>],
     lines: &mut Vec<Line>,
-    columns: Columns,
+    (columns, amount_name): (Columns, &str),
     mark: Option<DecimalMark>,
 ) -> Vec<String> {
     let (count, mut notes) = (lines.len() - rows.len(), Vec::new());
@@ -27,11 +28,20 @@ pub(super) fn take(
     let below = lines.split_off(count);
     let amounts = lines.iter().map(|line| Some(line.request.as_ref().ok()?.amount));
     let sum = amounts.collect::<Option<Vec<_>>>().and_then(Sompi::checked_sum);
-    let footer = Footer { columns, mark, count, sum };
+    let last_id = lines[count - 1].request.as_ref().map(|request| request.id.clone()).unwrap_or_default();
+    let footer = Footer { columns, mark, count, sum, last_id };
     for (row, line) in rows.iter().zip(below) {
-        match footer.meaning(row) {
-            Ok(Some(meaning)) => notes.push(format!("line {} is {meaning}", line.number)),
-            Ok(None) => lines.push(line),
+        let text = row.joined(" ");
+        match check_title(&text, amount_name).and_then(|()| footer.meaning(row)) {
+            Ok(Meaning::Total) => notes.push(format!(
+                "line {} is the total of the other lines, and is not paid: {}",
+                line.number,
+                quoted(&text)
+            )),
+            Ok(Meaning::Remark) => {
+                notes.push(format!("line {} is a footer, and is ignored: {}", line.number, quoted(&text)))
+            }
+            Ok(Meaning::Payment) => lines.push(line),
             Err(problem) => lines.push(Line { number: line.number, request: Err(problem) }),
         }
     }
@@ -45,43 +55,82 @@ struct Footer {
     count: usize,
     /// `None` if a payment has an error.
     sum: Option<Sompi>,
+    last_id: String,
+}
+
+enum Meaning {
+    Total,
+    Remark,
+    /// It may be one, so it keeps its error.
+    Payment,
 }
 
 impl Footer {
-    /// `None` if the row may be a payment.
-    fn meaning(&self, row: &Row<'_>) -> Result<Option<String>, String> {
-        let fields = Vec::from_iter(row.fields().filter(|field| !field.is_empty()));
-        let text = fields.join(" ");
-        let left_out = |remark: &str, meaning: String| match self.columns.says_kas {
-            true => Ok(Some(meaning)),
-            false => units::check_text(remark).map(|()| Some(meaning)),
+    fn meaning(&self, row: &Row<'_>) -> Result<Meaning, String> {
+        let (text, amount) = (row.joined(", "), row.field(self.columns.amount));
+        let is_total = words::has(&text, TOTALS) && !words::has(&text, NO_PAYMENT);
+        let mut counts = stated_counts(&text);
+        // The total row of a spreadsheet's table counts the fields of a text column.
+        counts.extend(
+            Some(row.field(self.columns.address)).filter(|field| is_total && amount::is_digits(field)),
+        );
+        let mut numbers = match amount::is_number(amount) {
+            true => vec![amount],
+            false if is_total => numbers_in(row),
+            false => Vec::new(),
         };
-        let amount = row.field(self.columns.amount);
-        let number = match amount {
-            "" => text.trim_start_matches(|letter: char| !letter.is_ascii_digit()),
-            amount => amount,
+        // The list stops anyway, and its footer may be right once the other lines are.
+        let Some(sum) = self.sum else {
+            return Ok(if is_total || numbers.is_empty() { Meaning::Remark } else { Meaning::Payment });
         };
-        let words = || text.split([' ', ':']);
-        let is_count = number.parse() == Ok(self.count) && words().any(|word| is_among(word, COUNTS));
-        let is_label = |field: &str| TOTALS.split(' ').any(|word| field.to_lowercase().starts_with(word));
-        let is_total = !is_count && !number.is_empty() && row.fields().any(is_label);
-        if (is_total || (text == amount && self.count > 1)) && self.is_sum(number) {
-            let label = text.replacen(number, "", 1);
-            return left_out(&label, "the total of the other lines, and is not paid".to_owned());
+        // "Total payments" can be either.
+        let is_right = |count: &str| {
+            count.replace([',', '.'], "").parse() == Ok(self.count) || (is_total && self.is_sum(count))
+        };
+        if let Some(wrong) = counts.iter().find(|count| !is_right(count)) {
+            return Err(format!(
+                "the footer counts {wrong} payments, but the list has {}: add the missing lines, or correct the footer",
+                self.count
+            ));
         }
-        if let Some(sum) = self.sum.filter(|_| is_total) {
-            return Err(format!("the total is {}, but the lines add up to {sum}", quoted(number)));
+        // Without a known label, the amount of a payment in a short list may equal the sum by chance.
+        let labels = row.filled().count() - 1;
+        let may_be_total =
+            is_total || !counts.is_empty() || (labels <= 1 && self.count > labels + 1 && !self.has_id(row));
+        if may_be_total && numbers.iter().any(|number| self.is_sum(number)) {
+            return Ok(Meaning::Total);
         }
-        // A single word may be the id or the address of a payment that was cut off.
-        let is_prose = fields.len() == 1 && amount.is_empty() && text.contains(' ');
-        let is_remark = words().next().is_some_and(|word| is_among(word, REMARKS))
-            && !amount.contains(|letter: char| letter.is_ascii_digit());
-        let is_footer = is_count || is_prose || is_remark || !text.contains(char::is_alphanumeric);
-        if !is_footer {
-            return Ok(None);
+        numbers.retain(|number| !counts.contains(number));
+        let is_unused =
+            row.field(self.columns.address).is_empty() && row.fields().count() > self.columns.amount;
+        let is_cut = row
+            .field(self.columns.address)
+            .split_once(':')
+            .is_some_and(|(start, _)| start.starts_with("kaspa"));
+        match numbers.first() {
+            Some(number) if is_total => {
+                Err(format!("the total is {}, but the lines add up to {sum}", quoted(number)))
+            }
+            Some(number) if !amount::is_zero(number) => Ok(Meaning::Payment),
+            _ if is_cut || (self.has_id(row) && !(is_unused && amount::is_zero(amount))) => {
+                Ok(Meaning::Payment)
+            }
+            _ => Ok(Meaning::Remark),
         }
-        let remark = if is_count { text.replacen(number, "", 1) } else { text.clone() };
-        left_out(&remark, format!("a footer, and is ignored: {}", quoted(&text)))
+    }
+
+    /// Whether the row has an id in the manner of the last payment's.
+    fn has_id(&self, row: &Row<'_>) -> bool {
+        let id = self.columns.id.map_or("", |at| row.field(at));
+        let shape = |id: &str| {
+            let mut kinds =
+                Vec::from_iter(id.chars().map(|it| (it.is_lowercase(), it.is_uppercase(), it.is_numeric())));
+            kinds.dedup();
+            kinds
+        };
+        !id.is_empty()
+            && !words::is_among(id, "end eof")
+            && (shape(id) == shape(&self.last_id) || self.last_id.starts_with(id))
     }
 
     fn is_sum(&self, text: &str) -> bool {
@@ -89,4 +138,43 @@ impl Footer {
             Amount::read(text, self.mark.or(Some(mark))).is_ok_and(|total| Some(total.sompi) == self.sum)
         })
     }
+}
+
+/// The numbers in "Payments: 5" and "Total (5 rows)", but not those in "Week 5 payouts" or "Payouts 2027".
+fn stated_counts(text: &str) -> Vec<&str> {
+    let parts =
+        Vec::from_iter(text.split_inclusive([' ', ':', '=']).map(str::trim).filter(|part| !part.is_empty()));
+    let names_count = words::has(text, "number count");
+    let is_stated = |at: &usize| {
+        let (before, after) =
+            (at.checked_sub(1).map_or("", |at| parts[at]), parts.get(at + 1).copied().unwrap_or_default());
+        let starts = !before.ends_with(char::is_alphanumeric)
+            || parts[*at].starts_with('(')
+            || words::has(before, TOTALS);
+        let ends = !parts[*at].ends_with(char::is_numeric) || !after.starts_with(char::is_alphanumeric);
+        let label = parts[..*at].iter().rev().take(2).find(|part| part.contains(char::is_alphanumeric));
+        match ends {
+            true => {
+                (starts || names_count || words::has(parts[0], TOTALS))
+                    && label.is_some_and(|label| words::has(label, COUNTS))
+            }
+            false => starts && words::has(after, COUNTS),
+        }
+    };
+    let is_whole = |at: &usize| {
+        let mut groups = bare(parts[*at]).split([',', '.']).enumerate();
+        groups.all(|(place, group)| amount::is_digits(group) && (place == 0 || group.len() == 3))
+    };
+    (0..parts.len().min(100)).filter(is_whole).filter(is_stated).map(|at| bare(parts[at])).collect()
+}
+
+fn numbers_in<'r>(row: &'r Row<'_>) -> Vec<&'r str> {
+    // A number can have blanks in it.
+    let ends = row.fields().map(|field| field.trim_start_matches(|letter: char| !letter.is_ascii_digit()));
+    let words = row.fields().flat_map(str::split_whitespace).map(bare);
+    ends.chain(words).filter(|number| amount::is_bare_number(number)).collect()
+}
+
+fn bare(word: &str) -> &str {
+    word.trim_matches(|letter: char| letter.is_ascii_punctuation())
 }

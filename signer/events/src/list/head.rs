@@ -1,70 +1,87 @@
-//! Finds the line that names the columns of a list, and the meaning of each column.
+//! Finds the header of a list, and the titles above it.
 
 use super::{
-    Line, ListError, address,
-    column_names::{ADDRESS, AMOUNT, ID, MEMO, places},
+    Choice, ListError, address, amount,
+    column_names::{ADDRESS, AMOUNT, ID, amount_rank, places, plain},
     table::{self, Row, Rows},
-    units::{self, Extra},
-    words,
+    units,
 };
 
-/// The beginning of a list.
+/// The text of a list, divided at its header.
 pub(super) struct Head<'a> {
-    pub columns: Columns,
-    /// The payments.
-    pub rows: Rows<'a>,
-    pub extras: Vec<Extra>,
-    /// The titles, and the names of the columns, if they may name another unit.
-    pub refused: Vec<Line>,
-    /// The last line with text above the names of the columns, or 0.
-    pub titles: usize,
+    text: &'a str,
+    delimiter: u8,
+    /// The header's line, or 0 in a list without one.
+    pub number: usize,
+    /// The header's fields, including empty ones.
+    pub names: Vec<String>,
 }
 
-/// The places of the fields in a row.
-#[derive(Clone, Copy)]
-pub(super) struct Columns {
-    pub id: Option<usize>,
-    pub address: usize,
-    pub amount: usize,
-    pub memo: Option<usize>,
-    /// Whether the name of the amounts' column states their unit.
-    pub says_kas: bool,
-    /// The number of columns up to the last one with a name.
-    pub width: usize,
-}
-
-pub(super) fn find(text: &str, has_name: bool) -> Result<Head<'_>, ListError> {
-    let Some((head, rows)) = table::find(text, |row| has(row, ADDRESS) && has(row, AMOUNT)) else {
-        return without_names(text);
-    };
-    let mut columns = columns(&head)?;
-    // Some templates have a column "id" that stays empty for KAS.
-    columns.id = columns.id.filter(|id| {
-        let mut rows = Rows::new(text, head.delimiter).map_while(Result::ok);
-        !has_name || rows.any(|row| address::is_in(row.text) && !row.field(*id).is_empty())
-    });
-    let (mut titles, mut refused) = (0, Vec::new());
-    for (line, number) in text.lines().zip(1..head.number) {
-        if address::is_in(line) {
-            return Err(ListError::AboveHead(number));
+impl<'a> Head<'a> {
+    pub fn find(text: &'a str, choice: &Choice) -> Result<Self, ListError> {
+        let first = table::find(text, |row| is_payment(&Vec::from_iter(row.fields()))).map(|(row, _)| row);
+        let above = Vec::from_iter(first.iter().flat_map(|first| possible_headers(text, first)));
+        let is_over_amount = |(name, field): (&str, &str)| {
+            let is_chosen = choice.amount_column.as_ref().is_some_and(|chosen| plain(chosen) == plain(name));
+            let is_named =
+                amount_rank(name).is_some() || (units::says_kas(name) && !amount::is_bare_number(name));
+            (is_chosen || is_named) && amount::is_number(field)
+        };
+        let names_amount =
+            |row: &&Row<'_>| row.fields().zip(first.iter().flat_map(Row::fields)).any(is_over_amount);
+        // With the names alone, a list whose addresses are all wrong still gets an error for each line.
+        let by_names = table::find(text, |row| has(row, ADDRESS) && has(row, AMOUNT)).map(|(row, _)| row);
+        let unknown = above.iter().rfind(|row| !row.fields().any(amount::is_bare_number));
+        let Some(header) = above.iter().rfind(names_amount).or(by_names.as_ref()).or(unknown) else {
+            return Self::without_names(text, first.is_some());
+        };
+        if let Some(first) = first.as_ref().filter(|first| first.number <= header.number) {
+            return Err(ListError::AboveHead(first.number));
         }
-        let has_text = line.contains(char::is_alphanumeric) || words::of(line).next().is_some();
-        if has_text && !line.starts_with("sep=") {
-            titles = number;
-            let problem = units::check_text(line).err().filter(|_| !columns.says_kas);
-            refused.extend(problem.map(|problem| Line { number, request: Err(problem) }));
-        }
+        let names = header.fields().map(str::to_owned).collect();
+        Ok(Self { text, delimiter: header.delimiter, number: header.number, names })
     }
-    let used = [columns.id, Some(columns.address), Some(columns.amount), columns.memo];
-    let unused = (0..columns.width).filter(|at| !used.contains(&Some(*at)));
-    let problem =
-        units::check_names(unused.clone().map(|at| head.field(at))).err().filter(|_| !columns.says_kas);
-    refused.extend(problem.map(|problem| Line { number: head.number, request: Err(problem) }));
-    let id = columns.id.map(|at| Extra::id(&head, at, columns.amount));
-    let memo = columns.memo.map(|at| Extra::memo(&head, at, columns.amount));
-    let free_text = id.into_iter().chain(memo).filter(|_| !columns.says_kas);
-    let extras = free_text.chain(unused.map(|at| Extra::new(&head, at, columns.amount))).collect();
-    Ok(Head { columns, rows, extras, refused, titles })
+
+    /// Wallets take lists that have only an address and an amount in each line.
+    fn without_names(text: &'a str, has_address: bool) -> Result<Self, ListError> {
+        let first = Rows::new(text, b',').next().ok_or(ListError::Empty)??.number;
+        let is_pair = |row: &Row<'_>| {
+            address::is_in(row.field(0))
+                && !row.field(0).contains([',', ';', '\t', '|'])
+                && !row.field(1).is_empty()
+        };
+        // Any text above the payments may say that the amounts are not KAS.
+        let Some((row, _)) = table::find(text, |row| row.number == first && is_pair(row)) else {
+            let has_address = has_address || table::find(text, |row| has(row, ADDRESS)).is_some();
+            return Err(ListError::MissingColumn(if has_address { "amount" } else { "address" }));
+        };
+        Ok(Self { text, delimiter: row.delimiter, number: 0, names: Vec::new() })
+    }
+
+    pub fn titles(&self) -> impl Iterator<Item = Row<'a>> {
+        let rows = Rows::new(self.text, self.delimiter).map_while(Result::ok);
+        rows.take_while(|row| row.number < self.number).filter(|row| !row.text.starts_with("sep="))
+    }
+
+    /// All rows below the header.
+    pub fn rows(&self) -> impl Iterator<Item = csv::Result<Row<'a>>> {
+        Rows::new(self.text, self.delimiter)
+            .skip_while(|row| row.as_ref().is_ok_and(|row| row.number <= self.number))
+    }
+
+    /// The rows below the header that have an address.
+    pub fn payments(&self) -> impl Iterator<Item = Row<'a>> {
+        self.rows().map_while(Result::ok).filter(|row| row.fields().any(address::is_like))
+    }
+
+    pub fn name(&self, at: usize) -> &str {
+        self.names.get(at).map_or("", String::as_str)
+    }
+}
+
+/// Whether a row has an address and a number. Either may still be wrong.
+pub fn is_payment(fields: &[&str]) -> bool {
+    fields.iter().any(|field| address::is_like(field)) && fields.iter().any(|field| amount::is_number(field))
 }
 
 /// The places of the id and the amount, if these fields name the columns of a list.
@@ -74,49 +91,10 @@ pub fn id_and_amount(fields: &[String]) -> Option<(Option<usize>, usize)> {
     Some((first(ID), first(AMOUNT)?))
 }
 
-/// Wallets take lists that have only an address and an amount in each line.
-fn without_names(text: &str) -> Result<Head<'_>, ListError> {
-    let first = Rows::new(text, b',').next().ok_or(ListError::Empty)??.number;
-    let is_payment = |row: &Row<'_>| {
-        address::is_in(row.field(0))
-            && !row.field(0).contains([',', ';', '\t', '|'])
-            && !row.field(1).is_empty()
-    };
-    // Any text above the payments may say that the amounts are not KAS.
-    let Some((row, _)) = table::find(text, |row| row.number == first && is_payment(row)) else {
-        let has_address = table::find(text, |row| has(row, ADDRESS)).is_some();
-        return Err(ListError::MissingColumn(if has_address { "amount" } else { "address" }));
-    };
-    let columns = Columns { id: None, address: 0, amount: 1, memo: None, says_kas: false, width: 2 };
-    Ok(Head {
-        columns,
-        rows: Rows::new(text, row.delimiter),
-        extras: Vec::new(),
-        refused: Vec::new(),
-        titles: 0,
-    })
-}
-
-fn columns(head: &Row<'_>) -> Result<Columns, ListError> {
-    let only = |ranks: &[&str]| match places(head.fields(), ranks)[..] {
-        [] => Ok(None),
-        [at] => Ok(Some(at)),
-        [_, second, ..] => Err(ListError::StrangeColumn(head.field(second).to_owned())),
-    };
-    let amount = only(AMOUNT)?.ok_or(ListError::MissingColumn("amount"))?;
-    Ok(Columns {
-        id: only(ID)?,
-        address: only(ADDRESS)?.ok_or(ListError::MissingColumn("address"))?,
-        amount,
-        memo: only(MEMO)?,
-        says_kas: units::says_kas(head.field(amount)),
-        width: head
-            .fields()
-            .zip(1..)
-            .filter(|(name, _)| !name.is_empty())
-            .last()
-            .map_or(0, |(_, count)| count),
-    })
+fn possible_headers<'a>(text: &'a str, first_payment: &Row<'_>) -> Vec<Row<'a>> {
+    let rows = Rows::new(text, first_payment.delimiter).map_while(Result::ok);
+    let above = rows.take_while(|row| row.number < first_payment.number);
+    above.filter(|row| row.filled().count() > 1 && !address::is_in(row.text)).collect()
 }
 
 fn has(row: &Row<'_>, ranks: &[&str]) -> bool {

@@ -47,6 +47,12 @@ pub fn find<'a>(text: &'a str, fits: impl Fn(&Row<'_>) -> bool) -> Option<(Row<'
     b",;\t|".iter().copied().filter_map(with).min_by_key(|(row, _)| row.number)
 }
 
+/// The name that a spreadsheet gives to the column at this place: A for 0, and AA for 26.
+pub fn column_letters(at: usize) -> String {
+    let start = (at / 26).checked_sub(1).map(column_letters).unwrap_or_default();
+    format!("{start}{}", char::from(b'A' + (at % 26) as u8))
+}
+
 impl<'a> Rows<'a> {
     /// Reads from the first line on, and treats no row as a head. The text must have [plain line
     /// ends](with_plain_line_ends).
@@ -91,6 +97,14 @@ impl Row<'_> {
     /// All fields from left to right, without the blanks around them.
     pub fn fields(&self) -> impl Iterator<Item = &str> {
         self.record.iter().map(str::trim)
+    }
+
+    pub(super) fn filled(&self) -> impl Iterator<Item = &str> {
+        self.fields().filter(|field| !field.is_empty())
+    }
+
+    pub(super) fn joined(&self, separator: &str) -> String {
+        Vec::from_iter(self.filled()).join(separator)
     }
 
     /// The fence around code in a chat counts as empty, and so does the mark at the end of a file from DOS.

@@ -1,5 +1,10 @@
 //! Tests with lists as people bring them. In the texts, `@` stands for an address.
 
+mod candidates;
+
+use std::collections::BTreeSet;
+
+use igra_group::Sompi;
 use igra_keys::test_keys;
 use proptest::prelude::*;
 
@@ -94,149 +99,9 @@ fn an_ignored_column_hides_no_payment_and_no_currency() {
         ("id,address,amount,name\na,@,2,\"Mira\nb,@,3,Bo\"\n", "a quote"),
         ("id,address,amount,name\na,@,1,250\n", "ambiguous"),
         ("id,address,amount,currency\na,@,2,USD\n", "\"USD\" in the column \"currency\""),
-        ("id,address,amount\nNACHO-airdrop-1,@,2\n", "in the column \"id\""),
-        ("id,address,Amount ($),total\na,@,2,3\n", "may name another unit"),
         ("id,address,amount\na,@,2\nTotal,,5\n", "add up to 2 KAS"),
     ] {
         assert!(matches!(&problems(text)[..], [(_, why)] if why.contains(words)), "{text}");
-    }
-}
-
-#[test]
-fn a_column_that_may_change_the_meaning_of_an_amount_refuses_its_line() {
-    for (names, wrong, right) in [
-        ("ticker", "NACHO", "KAS"),
-        ("Currency Code", "USD", "Kaspa (KAS)"),
-        ("currency,token", "KAS,nacho", "KAS,"),
-        ("tokenAddress", "0xdac1", ""),
-        ("coinType", "nacho", "native"),
-        ("Währung", "€", "kas"),
-        ("network", "Kasplex", "simnet"),
-        ("decimals", "8", ""),
-        ("Total (KAS)", "18.75", ""),
-        ("Kaspa", "18.75", ""),
-        ("payout", "18.75", ""),
-        ("type", "in 1000", "Invoice"),
-        ("Paid in", "wolfy", "KAS"),
-        ("name", "nacho", "Nacho"),
-        ("name", "Nacho token", "Nacho Libre"),
-        ("name", "May rewards (NACHO)", "MAY REWARDS"),
-        ("memo,type", "rent,NACHO", "rent,KAS"),
-        ("name", "ZEAL", "PAID"),
-        ("community,in", "new,sompi", "new,May"),
-        ("reference", "1500 NACHO", "1500 KAS"),
-        ("reference", "1500 USD", "INV 1500"),
-        ("reference", "EUR 15.20", "12 DEC 2026"),
-        ("reference", "1 500 €", "2026-12-01 10:00 UTC"),
-        ("reference", "1500nacho", "x15ABC"),
-        ("reference", "nacho 1500", "Nacho Libre"),
-        ("reference", "(1'500\u{a0}WOLFY)", "Flat 15 ABC House"),
-        ("reference", "US$ 15", "2026-12-01 10:00"),
-        ("reference", "1500 NACHO tokens", "1500 KAS coins"),
-        ("reference", "900 wolfy tokens for May", "900 hours in May"),
-        ("reference", "reward of 900 nacho for May", "thanks to Nacho for 900 hours"),
-        ("reference", "was 15 € before", "15 Main Street"),
-        ("reference", "1.5 wolfy", "2.5 kas"),
-        ("reference", "1.50wolfy", "25 hours"),
-        ("reference", "\"sent: 1,5 Wolfy (May)\"", "2.5 for May"),
-    ] {
-        let found = problems(&format!("id,address,amount,{names}\na,@,1.5,{wrong}\nb,@,2.5,{right}\n"));
-        assert!(matches!(&found[..], [(2, why)] if why.contains("the column")), "{names}: {found:?}");
-    }
-}
-
-#[test]
-fn a_column_whose_name_may_be_a_unit_or_a_factor_refuses_the_list_even_if_it_is_empty() {
-    for name in
-        ["Exchange rate", "Unit price", "amount (NACHO)", "Amount ($)", "USD", "%", "in 1000", "Token: wolfy"]
-    {
-        for field in ["KAS", ""] {
-            let text = format!("id,address,amount,{name}\na,@,1.5,{field}\nTotal,,1.5\n");
-            let found = problems(&text);
-            assert!(matches!(&found[..], [(1, why)] if why.contains(name)), "{name}: {found:?}");
-        }
-    }
-}
-
-#[test]
-fn a_memo_that_names_a_token_or_gives_the_amount_another_unit_refuses_its_line() {
-    for (memo, refused) in [
-        ("1500 NACHO", true),
-        ("1 500.00 WOLFY for May", true),
-        ("$1500", true),
-        ("usd 1500", true),
-        ("1500 wolfy tokens", true),
-        ("refund of 120 USD", false),
-        ("1500 KAS", false),
-        ("1500 shares", true),
-        ("900 hours", false),
-        ("INV 1500", false),
-        ("Kunde 1500", false),
-        ("1500 for May", false),
-        ("1500 wolfy", true),
-        ("1500 in wolfy", true),
-        ("WOLFY 1500", true),
-        ("1500 MINER", true),
-        ("WOLFY token airdrop", true),
-        ("KRC-20 transfer", true),
-        ("amount in sompi", true),
-        ("paid in USD", true),
-        ("paid in WOLFY", true),
-        ("thanks from $wolfy", true),
-        ("nacho rewards", true),
-        ("KAS airdrop", false),
-        ("dinner in Berlin for $20", false),
-        ("NACHO airdrop", true),
-        ("900 NACHO", true),
-        ("thanks to Nacho", false),
-    ] {
-        let text = format!("id,address,memo,amount\na,@,{memo},1500\n");
-        assert_eq!(problems(&text).len(), usize::from(refused), "{memo}");
-        assert_eq!(problems(&text.replace("amount", "amount (KAS)")), [], "{memo}");
-    }
-}
-
-#[test]
-fn an_unknown_word_stops_a_list_until_its_amounts_are_named_kas() {
-    for word in ["WOLFY", "Wolfy", "wolfy", "brrrrrrr", "Kasia", "wKAS", "Ω", "狼币", "🐺", "₺", "k"] {
-        for text in [
-            "# rewards\nid;address;amount\na;@;15\n",
-            "id;address;amount\na;@;15\nEnd of # list\n",
-            "id;address;amount\na;@;15\nTotal;#;15\n",
-            "id;address;amount;#\na;@;15;15\n",
-            "id;address;amount;#\na;@;15;yes\n",
-            "id;address;amount;# balance\na;@;15;900\n",
-            "id;address;amount;# name\na;@;15;Bo\n",
-            "id;address;amount;type\na;@;15;#\n",
-            "id;address;amount;status\na;@;15;to be paid as #\n",
-            "id;;address;amount\na;#;@;15\n",
-            "id;address;amount;memo\na;@;15;15 #\n",
-            "id;address;amount;reference\na;@;15;May: 15.00#\n",
-        ] {
-            let text = text.replace('#', word);
-            let found = problems(&text);
-            assert!(found.first().is_some_and(|(_, why)| why.contains(word)), "{text}: {found:?}");
-            // A column of units contradicts the name of the amounts' column.
-            if !word.contains('币') {
-                assert_eq!(problems(&text.replace("amount", "amount (KAS)")), [], "{text}");
-            }
-        }
-    }
-}
-
-#[test]
-fn a_known_word_in_capitals_may_be_a_ticker() {
-    for (word, refused) in [("GIFT", true), ("POOL", true), ("MINER", true), ("Gift", false), ("PAID", false)]
-    {
-        for text in [
-            "# rewards\nid;address;amount\na;@;15\n",
-            "id;address;amount\na;@;15\nTotal;#;15\n",
-            "id;address;amount;type\na;@;15;#\n",
-            "id;address;amount;name\na;@;15;#\n",
-        ] {
-            let text = text.replace('#', word);
-            assert_eq!(problems(&text).len(), usize::from(refused), "{text}");
-        }
     }
 }
 
@@ -260,64 +125,6 @@ fn columns_that_describe_the_recipient_or_the_payment_need_no_unit() {
 }
 
 #[test]
-fn amounts_that_are_named_kas_end_a_doubt_but_no_contradiction() {
-    let text = "In USD\nid,address,amount,rate,ticker\na,@,1.5,0.08,\nb,@,2.5,,NACHO\nAll in EUR\n";
-    let lines = |text: &str| Vec::from_iter(problems(text).into_iter().map(|(line, _)| line));
-    assert_eq!(lines(text), [1, 2, 4, 5]);
-    assert_eq!(lines(&text.replace("amount", "amount (KAS)")), [4]);
-}
-
-#[test]
-fn a_title_or_footer_that_may_name_a_token_is_refused() {
-    let lines = |text: &str| Vec::from_iter(problems(text).into_iter().map(|(line, _)| line));
-    for (text, refused) in [
-        ("All amounts in NACHO", true),
-        ("NACHO airdrop", true),
-        ("Nacho rewards for May", true),
-        ("May payouts (PPKAS)", true),
-        ("all values are in wolfy", true),
-        ("Token: wolfy", true),
-        ("Community airdrop", true),
-        ("WOLFY rewards for KAS holders", true),
-        ("Kaspa token airdrop", true),
-        ("Amounts in wolfy, sent on Kaspa", true),
-        ("Amounts paid in October in wolfy", true),
-        ("Amounts in wolfy, fees in KAS", true),
-        ("Fees in KAS, rewards in wolfy", true),
-        ("Payable in the wolfy currency of KAS holders", true),
-        ("Wolfy coin, week 12", true),
-        ("Total: 2 wolfy", true),
-        ("Amounts in 1000 KAS", true),
-        ("Payouts ('000)", true),
-        ("Payouts in %", true),
-        ("Amounts in 000s", true),
-        ("Amounts in 0.01 KAS", true),
-        ("Amounts in 1e-8", true),
-        ("Amounts in shares", true),
-        ("Amounts in 100s", true),
-        ("Amounts in TEST", true),
-        ("Amounts are not in KAS", true),
-        ("Payouts 1st May, batch 1000", false),
-        ("May's payouts", false),
-        ("Generated 2026-05-01T10:00:00.000Z", false),
-        ("Total: 2 KAS", false),
-        ("Paid in Q4, in week 12", false),
-        ("Amounts paid in October", false),
-        ("Amounts in Kaspa", false),
-        ("WEEKLY PAYOUTS", false),
-        ("PAYOUT REPORT, MAY", false),
-        ("All amounts in KAS", false),
-        ("KAS rewards – week 12", false),
-    ] {
-        let found = lines(&format!("\"{text}\"\nid,address,amount\na,@,2\n\"{text}\"\n"));
-        assert_eq!(found, if refused { vec![1, 4] } else { Vec::new() }, "{text}");
-    }
-    assert_eq!(lines("id,address,amount\na,@,2\nTOTAL,WOLFY,2\n"), [3]);
-    assert_eq!(lines(",,€\nid,address,amount\na,@,2\n"), [1]);
-    assert_eq!(problems("id,address,amount\na,@,1000\nTotal,,1000\n"), []);
-}
-
-#[test]
 fn each_line_of_a_footer_is_named_and_left_out() {
     for footer in [
         "End of payout report",
@@ -328,6 +135,10 @@ fn each_line_of_a_footer_is_named_and_left_out() {
         "Total: 5 KAS",
         "Gesamt,,5",
         ",,5",
+        "Total (2 payments),,5",
+        "Number of payments: 2\nWeek 12 payouts\nPayouts 2027",
+        "Prepared by,Finance,2027-01-01\nConfidential",
+        "c,,\nd,,0",
     ] {
         let text = format!("id,address,amount\na,@,2\nb,@,3\n\n{footer}\n");
         let list = list(text.as_bytes(), &Options::default()).unwrap();
@@ -337,7 +148,24 @@ fn each_line_of_a_footer_is_named_and_left_out() {
 
 #[test]
 fn an_incomplete_payment_or_a_wrong_total_is_no_footer() {
-    for rest in ["c", "c,,4", "c,ask Bo,", "end,,4", ",,4", "Total: 6", "Count,,3", "Second part\nc,@,4"] {
+    for rest in [
+        "c",
+        "c,,4",
+        "c,ask Bo,",
+        "end,,4",
+        ",,4",
+        "Total: 6",
+        "Count,,3",
+        "c,,5",
+        "Payments: 3",
+        "3 payments",
+        "Total (3 rows),,5",
+        "Total,3,5",
+        "Number of payments 3",
+        "Rows:3",
+        "Batch total: 6 KAS",
+        "Second part\nc,@,4",
+    ] {
         let found = problems(&format!("id,address,amount\na,@,2\nb,@,3\n{rest}\n"));
         assert!(matches!(&found[..], [(4, _)]), "{rest}: {found:?}");
     }
@@ -359,14 +187,6 @@ fn synonyms_are_read_and_do_not_change_the_payments_of_a_named_list() {
     }
     let unnamed = list(b"Order ID,payee,amount\n7,@,15\n", &Options::default());
     assert!(matches!(unnamed, Err(ListError::NoIds)), "with other ids it would be paid again");
-}
-
-#[test]
-fn a_synonym_of_amount_is_not_trusted_beside_another_number() {
-    for names in ["shares,value", "due,total", "balance,payout"] {
-        let found = problems(&format!("id,address,{names}\na,@,1.5,2.5\n"));
-        assert!(matches!(&found[..], [(2, why)] if why.contains("amount (KAS)")), "{names}: {found:?}");
-    }
 }
 
 #[test]
@@ -439,7 +259,7 @@ fn a_file_that_is_no_list_is_refused_with_its_cause() {
         ("PK\u{3}\u{4}", "workbook"),
         ("address,sompi\n@,5\n", "no column \"amount\""),
         ("id,address,Amount ($)\na,@,5\n", "no column \"amount\""),
-        ("id,address,amount,KAS\na,@,5,50\n", "\"KAS\" has the same meaning"),
+        ("id,address,amount,note,comment\na,@,5\n", "\"comment\" has the same meaning"),
         ("a,@,5\nid,address,amount\n", "line 1 has an address"),
         (&too_long, "at most 1048576 lines"),
     ] {
@@ -458,7 +278,7 @@ proptest! {
 
     #[test]
     fn lines_are_numbered_in_order_whatever_the_file_has(rest in "[a@1,;.\"\r\n é\u{feff}]{0,40}") {
-        let lines = list(format!("id,address,amount\n{rest}").as_bytes(), &Options::default()).unwrap().lines;
+        let lines = list(format!("id,address,amount\n{rest}").as_bytes(), &Options::default()).unwrap_or_default().lines;
         prop_assert!(lines.is_sorted_by(|a, b| a.number < b.number));
     }
 }

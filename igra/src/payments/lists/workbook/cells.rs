@@ -7,8 +7,7 @@ use super::format::{Formatted, formatted};
 use crate::payments::lists::ids::PRECISION;
 
 /// A number gets an exponent instead of a decimal mark, so that `--decimal-mark` cannot change it.
-pub fn amount(value: &DataRef<'_>, format: Option<&NumberFormat>) -> Result<String> {
-    let DataRef::Float(number) = *value else { return Ok(text(value)) };
+pub fn amount(number: f64, format: Option<&NumberFormat>) -> Result<String> {
     let Formatted { added, is_scaled } = format.map(formatted).unwrap_or_default();
     let unit = added.replace("kas", "").replace(['-', '(', ')'], "");
     ensure!(
@@ -25,7 +24,7 @@ pub fn amount(value: &DataRef<'_>, format: Option<&NumberFormat>) -> Result<Stri
         number < 1e7 || shown(number) == number,
         "the amount {number} has more than the {PRECISION} digits that a spreadsheet keeps: enter it as text"
     );
-    let digits = shown(number).to_string();
+    let digits = without_binary_error(number).to_string();
     // With too many decimals it is refused, and the error should quote what the cell shows.
     let parts = digits.split_once('.').filter(|(_, decimals)| decimals.len() <= 8);
     let Some((whole, decimals)) = parts else { return Ok(digits) };
@@ -33,12 +32,11 @@ pub fn amount(value: &DataRef<'_>, format: Option<&NumberFormat>) -> Result<Stri
 }
 
 /// Fails for a 7 that is shown as INV-7, because the same sheet would have other ids as CSV.
-pub fn id(value: &DataRef<'_>, format: Option<&NumberFormat>) -> Result<String> {
-    let format = format.filter(|_| matches!(value, DataRef::Float(_)));
+pub fn check_numeric_id(format: Option<&NumberFormat>) -> Result<()> {
     let Formatted { added, is_scaled } = format.map(formatted).unwrap_or_default();
     ensure!(added.is_empty(), "the id is a number to which its format adds {added:?}: enter it as text");
     ensure!(!is_scaled, "the id is a number that its format shows in thousands: enter it as text");
-    Ok(text(value))
+    Ok(())
 }
 
 pub fn text(value: &DataRef<'_>) -> String {
@@ -63,11 +61,16 @@ pub fn text(value: &DataRef<'_>) -> String {
     }
 }
 
-pub fn is_number(value: &DataRef<'_>) -> bool {
-    text(value).starts_with(|letter: char| letter.is_ascii_digit())
+/// A difference has the error of its larger operands: 1004.45 − 1000 is 4.4500000000000455. Such an error is much smaller
+/// than a ninth decimal, and has more digits than anybody types.
+fn without_binary_error(number: f64) -> f64 {
+    let whole_sompi = format!("{number:.8}").parse().unwrap_or(number);
+    let is_error =
+        number != whole_sompi && (number - whole_sompi).abs() < 5e-10 && number.to_string().len() > PRECISION;
+    if is_error { whole_sompi } else { shown(number) }
 }
 
-/// The number without the error of binary arithmetic: 0.1 + 0.2 is 0.3.
+/// The digits that a spreadsheet keeps: 0.1 + 0.2 is 0.3.
 fn shown(number: f64) -> f64 {
     format!("{:.*e}", PRECISION - 1, number).parse().unwrap_or(number)
 }

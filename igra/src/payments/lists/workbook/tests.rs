@@ -4,6 +4,7 @@ use std::io::Write;
 
 use igra_events::list::{self, DecimalMark, Options};
 use igra_group::Network;
+use rust_xlsxwriter::{Format, Workbook, Worksheet, XlsxError};
 use zip::{ZipWriter, write::SimpleFileOptions};
 
 use super::*;
@@ -21,6 +22,8 @@ fn cells_give_exact_amounts_whatever_the_decimal_mark_is() {
     for (id, amount, expected) in [
         (SEVEN, "<c><v>1.125</v></c>", "7 1.125"),
         (SEVEN, "<c><f>0.1+0.2</f><v>0.30000000000000004</v></c>", "7 0.3"),
+        (SEVEN, "<c><v>4.4500000000000455</v></c>", "7 4.45"),
+        (SEVEN, "<c><v>0.0100000000093132</v></c>", "7 0.01"),
         (SEVEN, "<c><v>9999999.99999999</v></c>", "7 9999999.99999999"),
         (r#"<c s="1"><v>46143</v></c>"#, r#"<c s="3"><v>1E-8</v></c>"#, "2026-05-01 0.00000001"),
         (r#"<c t="inlineStr"><is><t>007</t></is></c>"#, r#"<c t="str"><v>2,5</v></c>"#, "007 2.5"),
@@ -41,6 +44,8 @@ fn a_cell_that_may_not_be_this_amount_of_kas_is_refused() {
         (r#"<c t="b"><v>1</v></c>"#, "not an amount"),
         (r#"<c t="str"><v>1.250</v></c>"#, "ambiguous"),
         ("<c><v>0.123456789</v></c>", "\"0.123456789\" has more than 8 decimals"),
+        ("<c><v>1.0000000001</v></c>", "more than 8 decimals"),
+        ("<c><v>0.3333333333333333</v></c>", "more than 8 decimals"),
         ("<c><v>123456789.12345678</v></c>", "15 digits"),
         ("<c><f>1+1</f><v/></c>", "row 2 has a formula without a result"),
     ] {
@@ -66,6 +71,7 @@ fn an_amount_is_refused_if_its_format_shows_another_number() {
         "0\\.00",
         "0\",\"00",
         "0%",
+        ";;;",
     ] {
         assert!(!is_read(code), "{code}");
     }
@@ -84,12 +90,12 @@ fn an_amount_is_refused_if_its_format_shows_another_number() {
 
 #[test]
 fn the_name_of_the_sheet_counts_as_a_title() {
-    let named = |name: &str| read(&workbook_with(&[("visible", HEAD)], name, STYLES));
-    for name in ["NACHO ", "Wolfy rewards "] {
+    let named = |name: &str| read(&workbook_with(&[("visible", &one_payment())], name, STYLES));
+    for name in ["NACHO ", "Salaries in EUR "] {
         let error = named(name).unwrap_err();
-        assert!(format!("{error:#}").contains("may name another unit"), "{error:#}");
+        assert!(format!("{error:#}").contains("only KAS can be paid"), "{error:#}");
     }
-    for name in ["Sheet", "Tabelle", "Лист", "Payroll May 202"] {
+    for name in ["Sheet", "Tabelle", "Лист", "Marketing", "Payroll May 202"] {
         assert!(named(name).is_ok(), "{name}");
     }
 }
@@ -97,9 +103,9 @@ fn the_name_of_the_sheet_counts_as_a_title() {
 #[test]
 fn hidden_rows_distant_cells_and_formatted_ids_are_refused() {
     for (row, words) in [
-        (r#"<row hidden="true">@</row>"#, "row 2 is hidden"),
-        (r#"<row><c r="XFD1048576"><v>1</v></c></row>"#, "256 columns"),
-        (r#"<row><c s="3"><v>1</v></c></row>"#, "its format adds"),
+        (r#"<row hidden="true"><c/>@</row>"#, "row 2 is hidden"),
+        (r#"<row>@<c r="XFD1048576"><v>1</v></c></row>"#, "256 columns"),
+        (r#"<row><c s="3"><v>1</v></c>@</row>"#, "its format adds"),
     ] {
         let error = first_line(&format!("{HEAD}{row}"), None).unwrap_err();
         assert!(format!("{error:#}").contains(words), "{row}: {error:#}");
@@ -107,15 +113,62 @@ fn hidden_rows_distant_cells_and_formatted_ids_are_refused() {
 }
 
 #[test]
+fn only_a_payments_own_cells_must_be_in_plain_view() {
+    type Change = fn(&mut Worksheet) -> Result<&mut Worksheet, XlsxError>;
+    fn struck() -> Format {
+        Format::new().set_font_strikethrough()
+    }
+    let changes: [(Change, Option<&str>); 10] = [
+        (|it| it.set_column_hidden(0), Some("the address in A3 is in a hidden column")),
+        (|it| it.set_column_range_hidden(1, 2), Some("the amount in B3 is in a hidden column")),
+        (|it| it.write_with_format(3, 1, 7, &struck()), Some("B4 is struck through")),
+        (
+            |it| it.write_rich_string(3, 1, &[(&struck(), "1"), (&Format::new(), "7")]),
+            Some("B4 is struck through"),
+        ),
+        (
+            |it| it.merge_range(2, 1, 3, 1, "1.5", &Format::new())?.write(3, 1, 7),
+            Some("B4 is hidden under a merged"),
+        ),
+        (
+            |it| it.merge_range(2, 0, 2, 1, ADDRESS, &Format::new())?.write(2, 1, 7),
+            Some("B3 is hidden under a merged"),
+        ),
+        (|it| it.merge_range(0, 0, 0, 2, "May", &Format::new())?.set_row_hidden(0), None),
+        (|it| it.merge_range(2, 2, 3, 2, "Sales", &struck()), None),
+        (|it| it.set_column_hidden(2), None),
+        (|it| it.write(4, 1, 0)?.set_row_hidden(4), None),
+    ];
+    for (change, words) in changes {
+        let mut book = Workbook::new();
+        let rows = [["address", "amount", "team"], [ADDRESS, "1.5", "Sales"], [ADDRESS, "7", "Sales"]];
+        change(book.add_worksheet().write_row_matrix(1, 0, rows).unwrap()).unwrap();
+
+        let error = read(&book.save_to_buffer().unwrap()).err().map(|error| format!("{error:#}"));
+
+        assert_eq!(error.is_some(), words.is_some(), "{words:?}: {error:?}");
+        assert!(error.as_deref().unwrap_or_default().contains(words.unwrap_or_default()), "{error:?}");
+    }
+}
+
+#[test]
 fn exactly_one_visible_sheet_has_the_list() {
     let (notes, bare) = (r#"<row hidden="1">@</row>"#, format!("<row>@{SEVEN}</row>"));
+    let wide = r#"<row><c r="NB1"><v>1</v></c></row>"#;
 
-    let (text, others) =
-        read(&workbook(&[("visible", notes), ("hidden", HEAD), ("visible", &bare)])).unwrap();
+    let (text, sheets) = read(&workbook(&[
+        ("visible", notes),
+        ("hidden", &bare),
+        ("visible", &bare),
+        ("visible", HEAD),
+        ("visible", wide),
+    ]))
+    .unwrap();
 
     assert_eq!(text, format!("\"{ADDRESS}\"\t\"7\"\n"));
-    assert_eq!(others, ["s0", "s1"]);
-    let error = read(&workbook(&[("visible", HEAD), ("visible", &bare)])).unwrap_err();
+    assert_eq!(sheets, r#"Sheet: "s2". Ignored sheets: "s0", "s1" (hidden), "s3", "s4""#);
+    let unfinished = format!("{HEAD}<row><c/>@</row>");
+    let error = read(&workbook(&[("visible", &unfinished), ("visible", &bare)])).unwrap_err();
     assert!(error.to_string().contains("both have a list"), "{error}");
 }
 
@@ -125,6 +178,14 @@ fn a_small_file_that_would_fill_the_memory_is_refused() {
         let error = archive::inspect(&workbook(&[("visible", &rows)]), 50_000).err().unwrap();
         assert!(error.to_string().contains("when unpacked"), "{error}");
     }
+}
+
+fn read(content: &[u8]) -> Result<(String, String)> {
+    super::read(content, None, &Choice::default())
+}
+
+fn one_payment() -> String {
+    format!("{HEAD}<row>{SEVEN}@{SEVEN}</row>")
 }
 
 fn first_line(rows: &str, decimal_mark: Option<DecimalMark>) -> Result<String> {

@@ -1,0 +1,84 @@
+//! Summarizes the text that the reader does not interpret, so that a person can judge it before paying.
+
+use super::{
+    columns::{Columns, label},
+    head::Head,
+    quoted, shortened,
+    table::{Row, column_letters},
+};
+
+const MAX_COLUMNS: usize = 256;
+/// So many different values of a column are counted.
+const MAX_VALUES: usize = 8;
+/// So many are shown of a column in which no value repeats.
+const EXAMPLES: usize = 3;
+
+/// The values in the rows of the payments.
+#[derive(Default)]
+pub(super) struct Overview {
+    columns: Vec<Values>,
+    rows: usize,
+}
+
+#[derive(Default)]
+struct Values {
+    counts: Vec<(String, usize)>,
+    /// The fields that are not empty, including those without room in `counts`.
+    filled: usize,
+}
+
+impl Overview {
+    pub fn add(&mut self, row: &Row<'_>, columns: &Columns) {
+        self.rows += 1;
+        let is_shown = |at| Some(at) != columns.id && at != columns.address && at != columns.amount;
+        for (at, field) in row.fields().enumerate().take(MAX_COLUMNS) {
+            if at == self.columns.len() {
+                self.columns.push(Values::default());
+            }
+            if is_shown(at) && !field.is_empty() {
+                self.columns[at].add(field);
+            }
+        }
+    }
+
+    pub fn lines(&self, head: &Head<'_>, columns: &Columns) -> Vec<String> {
+        let titles = head.titles().map(|row| format!("Title: {}", quoted(&row.joined(" "))));
+        let used =
+            Vec::from_iter(columns.used().map(|(role, at)| format!("{role} from {}", label(head, at))));
+        let others = self.columns.iter().enumerate().filter(|(_, values)| values.filled > 0);
+        let others = others.map(|(at, values)| match head.name(at) {
+            "" => format!("  column {}: {}", column_letters(at), values.summary(self.rows)),
+            name => format!("  {}: {}", shortened(name, 40), values.summary(self.rows)),
+        });
+        let others = Vec::from_iter(others);
+        let heading =
+            others.first().map(|_| "Every line is paid in full, whatever these columns say:".to_owned());
+        titles.chain([format!("Columns: {}", used.join(", "))]).chain(heading).chain(others).collect()
+    }
+}
+
+impl Values {
+    fn add(&mut self, field: &str) {
+        self.filled += 1;
+        match self.counts.iter().position(|(value, _)| value == field) {
+            Some(at) => self.counts[at].1 += 1,
+            None if self.counts.len() < MAX_VALUES => self.counts.push((field.to_owned(), 1)),
+            None => {}
+        }
+    }
+
+    fn summary(&self, rows: usize) -> String {
+        let repeats = self.filled < rows || self.counts.iter().any(|(_, count)| *count > 1);
+        let shown =
+            self.counts.iter().take(if repeats || rows <= MAX_VALUES { MAX_VALUES } else { EXAMPLES });
+        let mut parts = Vec::from_iter(shown.clone().map(|(value, count)| match shortened(value, 40) {
+            value if !repeats => value,
+            value if value.contains(char::is_numeric) => format!("{value} ({count}×)"),
+            value => format!("{value} {count}"),
+        }));
+        let more = self.filled - shown.map(|(_, count)| count).sum::<usize>();
+        parts.extend((self.filled < rows).then(|| format!("(empty) {}", rows - self.filled)));
+        parts.extend((more > 0).then(|| format!("and {more} more")));
+        parts.join(", ")
+    }
+}

@@ -1,0 +1,186 @@
+//! Turns the rows of a list into payment requests.
+
+use std::collections::{BTreeMap, BTreeSet, HashMap};
+
+use igra_config::text;
+use igra_group::{Network, Sompi, tagged_hash};
+
+use super::{
+    Amount, Columns, DecimalMark, Line, Options, address, amount, head::Head, quoted, table::Row, units,
+};
+use crate::Request;
+
+pub(super) struct Reader<'a> {
+    columns: Columns,
+    head: &'a Head<'a>,
+    /// The places of the currency columns, from left to right.
+    currencies: Vec<usize>,
+    source: &'a str,
+    network: Network,
+    options: &'a Options,
+    /// The decimal marks of the amounts that have only one reading.
+    marks: BTreeSet<DecimalMark>,
+    /// The amounts like 1.250, by line. Their mark may separate thousands.
+    doubtful: BTreeMap<usize, (DecimalMark, Sompi)>,
+    /// How often each address came in a list without ids.
+    addresses: HashMap<[u8; 32], usize>,
+}
+
+impl<'a> Reader<'a> {
+    pub fn new(
+        head: &'a Head<'a>,
+        columns: Columns,
+        source: &'a str,
+        network: Network,
+        options: &'a Options,
+    ) -> Self {
+        let currencies = columns.unused().filter(|at| units::is_currency_column(head.name(*at))).collect();
+        let (marks, doubtful, addresses) = Default::default();
+        Self { columns, head, currencies, source, network, options, marks, doubtful, addresses }
+    }
+
+    /// The names of the columns that have no effect.
+    pub fn ignored(&self) -> Vec<String> {
+        let name = |at: usize| match self.head.name(at) {
+            "" => format!("number {}", at + 1),
+            name => name.to_owned(),
+        };
+        self.columns.unused().filter(|at| self.currencies.binary_search(at).is_err()).map(name).collect()
+    }
+
+    pub fn request(&mut self, row: &Row<'_>) -> Result<Request, String> {
+        self.check_shape(row)?;
+        if row.field(self.columns.address).is_empty() {
+            return Err(
+                "the address is missing. If the line is a heading or a subtotal, remove it".to_owned()
+            );
+        }
+        let recipient = address(row.field(self.columns.address), self.network)?;
+        let amount = self.amount(row)?;
+        let id = match self.columns.id {
+            Some(id) => row.field(id).trim_matches(text::is_invisible).to_owned(),
+            None => self.id_for(&recipient),
+        };
+        let memo = self.columns.memo.map_or("", |memo| row.field(memo)).to_owned();
+        let request = Request { source: self.source.to_owned(), id, recipient, amount, deadline: None, memo };
+        request.check_all_but_recipient().map_err(|error| match error.field.as_deref() {
+            Some("id") if request.id.is_empty() => {
+                "the id is missing. If no line has an id, add --name NAME".to_owned()
+            }
+            Some("id") => format!("{} is not a valid id: {error}", quoted(&request.id)),
+            Some("memo") => format!("{} is not a valid memo: {error}", quoted(&request.memo)),
+            _ => error.message,
+        })?;
+        Ok(request)
+    }
+
+    fn check_shape(&self, row: &Row<'_>) -> Result<(), String> {
+        let Columns { id, address, amount, memo, width, .. } = self.columns;
+        // A note may have several lines. But an open quote must not hide the payments that follow it.
+        let is_open = |(at, field): (usize, &str)| {
+            field.contains('\n')
+                && ([id, Some(address), Some(amount), memo].contains(&Some(at)) || address::is_in(field))
+        };
+        if row.fields().enumerate().any(is_open) {
+            return Err("a quote (\") opens in this line and does not close in it. Close it, or remove the line break".to_owned());
+        }
+        let count = row.fields().count();
+        // A note beside the table is below an empty header field, or follows an empty column.
+        let may_have_note =
+            count <= self.head.names.len() || (self.head.number > 0 && row.field(width).is_empty());
+        if !may_have_note && row.fields().skip(width).any(|field| !field.is_empty()) {
+            return Err(match self.head.number {
+                0 => "the line has more fields than an address and an amount: add a header line that names them",
+                _ => "the line has more fields than the header: is there a comma in an amount or a memo?",
+            }
+            .to_owned());
+        }
+        let next = Some(row.field(amount + 1))
+            .filter(|next| !next.is_empty() && self.head.name(amount + 1).is_empty());
+        if let Some(next) = next.filter(|next| amount::is_bare_number(next) || units::is_other_unit(next)) {
+            return Err(format!(
+                "{} follows the amount, in a column without a header: name or remove that column",
+                quoted(next)
+            ));
+        }
+        if row.is_unfinished && count == amount + 1 && count < width {
+            return Err(
+                "the file ends at this amount, so it may be truncated. If the file is complete, add a \
+                 final newline"
+                    .to_owned(),
+            );
+        }
+        Ok(())
+    }
+
+    fn amount(&mut self, row: &Row<'_>) -> Result<Sompi, String> {
+        let text = row.field(self.columns.amount);
+        self.check_currency(row)?;
+        if let Some(next) = self.torn_off(row) {
+            return Err(format!(
+                "{text},{next} is ambiguous: one amount, or {text} KAS and another field. Write the amount with a \
+                 decimal point and without commas. If it is {text} KAS, you can also add --decimal-mark point"
+            ));
+        }
+        let Amount { sompi, mark, is_doubtful } = Amount::read(text, self.options.decimal_mark)?;
+        match mark {
+            // Spreadsheets put commas between fields only in countries that have a decimal point.
+            Some(DecimalMark::Point) if row.delimiter == b',' => drop(self.marks.insert(DecimalMark::Point)),
+            Some(mark) if is_doubtful => drop(self.doubtful.insert(row.number, (mark, sompi))),
+            mark => self.marks.extend(mark),
+        }
+        Ok(sompi)
+    }
+
+    fn check_currency(&self, row: &Row<'_>) -> Result<(), String> {
+        // A short row in a wide table costs only as much as its own fields.
+        let mut places = self.currencies.iter().zip(row.fields()).map(|(at, _)| *at);
+        let Some(at) = places.find(|at| !units::allows_kas(row.field(*at), self.network)) else {
+            return Ok(());
+        };
+        Err(format!(
+            "{} in the column {} suggests another currency, but amounts are KAS. Remove the line, or remove the \
+             column if all amounts are KAS",
+            quoted(row.field(at)),
+            quoted(self.head.name(at))
+        ))
+    }
+
+    /// The field after the amount, if it may be the amount's own digits after a comma.
+    fn torn_off<'r>(&self, row: &'r Row<'_>) -> Option<&'r str> {
+        let Columns { id, address, amount, .. } = self.columns;
+        let (whole, next) = (row.field(amount), row.field(amount + 1));
+        let number = amount::without_unit(next);
+        // A torn amount would also move the address, or take the place of the id.
+        let is_possible = row.delimiter == b','
+            && self.options.decimal_mark != Some(DecimalMark::Point)
+            && address < amount
+            && (id != Some(amount + 1) || !row.field(amount + 2).is_empty());
+        let looks_torn = amount::is_digits(whole) && number.splitn(2, '.').all(amount::is_digits);
+        (is_possible && looks_torn && row.text.contains(&format!("{whole},{next}"))).then_some(next)
+    }
+
+    /// The id depends neither on the line's place nor on its amount, so a sorted or corrected list pays nobody again.
+    fn id_for(&mut self, recipient: &str) -> String {
+        let hash = tagged_hash("igra.dev 2026 id of a line", recipient.as_bytes());
+        let count = self.addresses.entry(hash).or_default();
+        *count += 1;
+        format!("{}-{}-{count}", self.options.name.as_deref().unwrap_or_default(), hex::encode(&hash[..8]))
+    }
+
+    /// 1.250 is 1.25 KAS only if other amounts of the file show that the point is its decimal mark.
+    pub fn refuse_doubtful(&self, lines: &mut [Line]) {
+        for line in lines.iter_mut().filter(|line| line.request.is_ok()) {
+            let Some((mark, small)) = self.doubtful.get(&line.number) else { continue };
+            if !self.marks.iter().eq([mark]) {
+                let large = small.0.checked_mul(1000).map(|large| Sompi(large).to_string());
+                line.request = Err(format!(
+                    "the amount is ambiguous: {small} with --decimal-mark {}, or {} with --decimal-mark {}",
+                    mark.name(),
+                    large.as_deref().unwrap_or("more than all KAS"),
+                    mark.other().name()
+                ));
+            }
+        }
+    }
+}
