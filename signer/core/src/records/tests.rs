@@ -1,7 +1,7 @@
 //! Tests that rows read back as the records that were written.
 
 use super::*;
-use crate::values::{BlockId, UnixSeconds};
+use crate::values::{BlockId, Intervention, InterventionKind, UnixSeconds};
 use crate::{
     records::{Gap, Known},
     tests::kit::event,
@@ -24,6 +24,27 @@ fn records_read_back_as_they_were_written() {
     let records = Records::read(rows.map(stored)).unwrap();
     assert_eq!((records.epoch, records.cursor()), (7, Some(block)));
     assert_eq!(records.events, [(key, record)].into());
+}
+
+#[test]
+fn the_frozen_rows_of_lost_prohibitions_and_their_confirmation_keep_their_meaning() {
+    let read = |line: &str| {
+        let (key, value) = line.strip_prefix("meta ").unwrap().split_once(' ').unwrap();
+        Records::read([(Family::Meta, hex::decode(key).unwrap(), hex::decode(value).unwrap())]).unwrap()
+    };
+    let frozen = include_str!("../../../../releases/records-12/prohibitions-rows.txt");
+
+    let records = Vec::from_iter(frozen.lines().map(read));
+
+    let states = Vec::from_iter(records.iter().map(|it| it.prohibitions));
+    assert_eq!(states, [Prohibitions::LostIfUsed, Prohibitions::Lost, Prohibitions::Kept]);
+    let confirmation = Intervention {
+        utc: UnixSeconds(1_000_000),
+        kind: InterventionKind::RecordsConfirmed,
+        about: "its cancels, vetoes, freezes and timelock".to_owned(),
+        reason: "anna: nothing was forbidden".to_owned(),
+    };
+    assert_eq!(records[2].interventions, [confirmation]);
 }
 
 #[test]
