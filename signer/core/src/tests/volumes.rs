@@ -1,7 +1,10 @@
 //! Tests how long a payment counts in the volumes of the policy, and which payments are kept in memory for that.
 
 use super::*;
-use crate::Step;
+use crate::{
+    Row, Step, UnixSeconds,
+    records::{VolumeEntry, VolumeState},
+};
 
 pub(super) const MINUTE: u64 = 60;
 const DAY: u64 = 86_400;
@@ -152,6 +155,26 @@ fn a_payment_that_a_wrong_clock_dated_far_ahead_does_not_count_until_then() {
     signer.accept(2, 30_000, 30_001, &[]);
 
     assert_eq!(used(&signer), 0);
+}
+
+#[test]
+fn a_start_reads_the_payments_of_its_window_and_not_those_of_the_whole_week() {
+    for blocks_per_second in [10, 25, 100, 1_000] {
+        let (hour, tip, old) = (60 * MINUTE, 7 * DAY * blocks_per_second, event(3));
+        let mut signer = paid_at(one_in(hour), tip - 40, tip);
+        for age in (1..10_000).map(|minutes| minutes * MINUTE) {
+            let entry = VolumeEntry::of(&old, VolumeState::Spent { at: UnixSeconds(signer.now.utc.0 - age) });
+            let mut key = [1; 32];
+            key[..8].copy_from_slice(&age.to_be_bytes());
+            let row = Row::paid(tip - age * blocks_per_second, &EventKey::from_bytes(key), &entry);
+            signer.rows.insert((row.family, row.key), row.value.unwrap());
+        }
+
+        signer.restart_under(one_in(hour), Default::default());
+
+        let (scanned, counted) = (signer.scanned_payments(), used(&signer) / old.payment.amount.0);
+        assert!(counted >= 60 && (60..500).contains(&scanned), "{blocks_per_second}: {counted} of {scanned}");
+    }
 }
 
 fn finalise_another_payment(signer: &mut Signer, daa_score: u64) {

@@ -1,16 +1,26 @@
 //! The disk of a signer in tests. Its coordinator reads what was written.
 #![allow(clippy::disallowed_types, reason = "a journal is asked through a shared reference")]
 
-use std::sync::{Mutex, MutexGuard};
+use std::sync::{
+    Mutex, MutexGuard,
+    atomic::{AtomicUsize, Ordering},
+};
 
 use crate::{Family, Journal, Row, Rows};
 
 #[derive(Debug, Default)]
-pub(crate) struct Disk(Mutex<Rows>);
+pub(crate) struct Disk {
+    rows: Mutex<Rows>,
+    scanned_payments: AtomicUsize,
+}
 
 impl Disk {
     pub(crate) fn of(rows: Rows) -> Self {
-        Self(Mutex::new(rows))
+        Self { rows: Mutex::new(rows), ..Self::default() }
+    }
+
+    pub(crate) fn scanned_payments(&self) -> usize {
+        self.scanned_payments.load(Ordering::Relaxed)
     }
 
     pub(crate) fn write(&self, rows: &[Row]) {
@@ -18,7 +28,7 @@ impl Disk {
     }
 
     fn rows(&self) -> MutexGuard<'_, Rows> {
-        self.0.lock().unwrap()
+        self.rows.lock().unwrap()
     }
 }
 
@@ -38,7 +48,11 @@ impl Journal for Disk {
     }
 
     fn rows_from(&self, family: Family, key: &[u8], limit: usize) -> Vec<(Vec<u8>, Vec<u8>)> {
-        self.rows().rows_from(family, key, limit)
+        let rows = self.rows().rows_from(family, key, limit);
+        if family == Family::Paid {
+            self.scanned_payments.fetch_add(rows.len(), Ordering::Relaxed);
+        }
+        rows
     }
 
     fn last_key(&self, family: Family) -> Option<Vec<u8>> {

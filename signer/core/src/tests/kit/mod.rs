@@ -335,6 +335,11 @@ impl Signer {
         self.take(Input::ConfirmRecords { reason: "anna: nothing was forbidden".to_owned() })
     }
 
+    /// How many rows of spent payments it has read since its start.
+    pub(crate) fn scanned_payments(&self) -> usize {
+        self.disk.scanned_payments()
+    }
+
     /// Restarts from the written rows. Then the others say hello.
     pub(crate) fn restart(&mut self) -> Step {
         let mut step = self.restart_alone(StoreWarnings::default());
