@@ -16,6 +16,9 @@ use crate::{
     proxy::{Mischief, Proxy},
 };
 
+/// How many imitations one chain block accepts.
+const CROWD: usize = 8;
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_transaction_is_a_wallets_only_if_it_spends_a_utxo_of_that_wallet() {
     let node = Node::start(NodeOptions::default()).await.unwrap();
@@ -53,6 +56,19 @@ async fn a_transaction_is_a_wallets_only_if_it_spends_a_utxo_of_that_wallet() {
     let told = report(&mut edge, &mixed).await;
     assert_eq!((told.by_group, told.by_predecessor), (true, false));
 
+    let mut crowd = Vec::new();
+    for _ in 0..CROWD {
+        crowd.push(node.imitation(&ours, &home, vec![]).await.unwrap());
+    }
+    asks_for_all_addresses_at_once(&node, &proxy, &mut edge, &crowd).await;
+
+    // The first refusal may only end the page, so the second one is about a page's first block.
+    let replaced = node.imitation(&ours, &home, vec![]).await.unwrap();
+    proxy.set(Mischief::RefuseNextReturnAddresses(2));
+    node.mine_side_by_side(&[&replaced]).await.unwrap();
+    assert!(!report(&mut edge, &replaced).await.by_group);
+    assert!(!edge.was_down, "a reorganisation is no failure of the node");
+
     // A refusal is no sign of a stranger.
     wallet.coins = std::mem::take(&mut wallet.predecessor);
     let payment = former.pay(&wallet).to_kaspa();
@@ -68,6 +84,22 @@ async fn a_transaction_is_a_wallets_only_if_it_spends_a_utxo_of_that_wallet() {
     edge.chain.shutdown().await;
     drop(proxy);
     node.stop().await.unwrap();
+}
+
+/// A miner must not cost the edge a round trip for every few transactions. So the proxy answers no call until it has all.
+async fn asks_for_all_addresses_at_once(node: &Node, proxy: &Proxy, edge: &mut Edge, crowd: &[Transaction]) {
+    edge.was_down = false;
+    proxy.set(Mischief::HoldReturnAddresses);
+    node.mine_side_by_side(&Vec::from_iter(crowd)).await.unwrap();
+    let answer = async {
+        proxy.met(crowd.len()).await;
+        proxy.set(Mischief::None);
+    };
+
+    let (told, ()) = tokio::join!(report(edge, &crowd[0]), answer);
+
+    assert!(!told.by_group);
+    assert!(!edge.was_down, "the edge made some of its calls only after a timeout");
 }
 
 /// Waits until the edge reports the transaction, which it must do once.

@@ -48,6 +48,9 @@ pub enum Mischief {
     RefuseCoins,
     /// As a node does whose chain has lost the accepting block.
     RefuseReturnAddresses,
+    /// The same, only so many times.
+    RefuseNextReturnAddresses(u8),
+    HoldReturnAddresses,
     HoldSubmissions,
     /// Each page of the virtual chain takes [`SLOW`].
     SlowChain,
@@ -161,12 +164,19 @@ impl Shared {
                 self.met.send_modify(|met| *met += 1);
             }
             (Some(Payload::GetUtxosByAddressesResponse(_)), Mischief::HoldCoins)
+            | (Some(Payload::GetUtxoReturnAddressResponse(_)), Mischief::HoldReturnAddresses)
             | (Some(Payload::SubmitTransactionResponse(_)), Mischief::HoldSubmissions) => {
                 self.met.send_modify(|met| *met += 1);
                 // The proxy is gone if this fails, and nobody hears the answer.
                 let _ = self.mischief.subscribe().wait_for(|now| *now != mischief).await;
             }
-            (Some(Payload::GetUtxoReturnAddressResponse(_)), Mischief::RefuseReturnAddresses) => {
+            (
+                Some(Payload::GetUtxoReturnAddressResponse(_)),
+                Mischief::RefuseReturnAddresses | Mischief::RefuseNextReturnAddresses(1..),
+            ) => {
+                if let Mischief::RefuseNextReturnAddresses(left) = mischief {
+                    self.mischief.send_replace(Mischief::RefuseNextReturnAddresses(left - 1));
+                }
                 let error = Some(RpcError { message: UtxoInquirerError::NoTxAtScore.to_string() });
                 let refusal = GetUtxoReturnAddressResponseMessage { return_address: String::new(), error };
                 answer.payload = Some(Payload::GetUtxoReturnAddressResponse(refusal));
