@@ -1,6 +1,9 @@
 //! Tests of cancelled events: a payment can be cancelled until it is in the chain, and not afterwards.
 
+use igra_config::{PolicyFile, SourceRule};
 use igra_devnet::{Seen, http_client};
+use igra_group::Network;
+use igra_tx::EventKey;
 use serde_json::json;
 
 use crate::{
@@ -124,7 +127,39 @@ async fn a_request_that_expired_before_a_recovery_is_replaced_but_not_on_the_wor
 
     assert_eq!(replaced.unwrap()["id"], "old-replaced");
     assert_eq!(received(&world).await, ["7"]);
+    replace_under_a_second_source(&world).await;
     world.stop().await;
+}
+
+/// The first source has replaced `old` with 7 KAS. The members would refuse only the same amount under another source.
+async fn replace_under_a_second_source(world: &World) {
+    let twin = |policy: &mut PolicyFile| {
+        policy.sources.push(SourceRule { name: "counter".to_owned(), ..policy.sources[0].clone() })
+    };
+    let digest = world.until_group(0, |group| group["policyDigest"].is_string()).await["policyDigest"].take();
+    world.fleet.change_policy(twin).unwrap();
+    let key = EventKey::derive(Network::Simnet, "request", "counter", b"old").to_string();
+    for (at, signer) in world.fleet.signers.iter().enumerate() {
+        world
+            .until_group(at, |group| group["policyDigest"].is_string() && group["policyDigest"] != digest)
+            .await;
+        signer.command(&["forbid", "--reason", "a mistake", &key]).await.unwrap();
+    }
+    for signer in [0, 1, 2] {
+        world.until_key(&key, signer, |view| view["state"] == "void").await;
+    }
+
+    let twice = pay(world, "@ 8 --replaces old --source counter").await.unwrap_err();
+    let paid = pay(world, "@ 8 --replaces old-replaced --source counter").await.unwrap_err();
+
+    assert!(
+        twice.contains("devnet has already replaced old") && twice.contains("--id old-replaced"),
+        "{twice}"
+    );
+    assert!(paid.contains("devnet also has a request with the id old-replaced"), "{paid}");
+    assert_eq!(received(world).await, ["7"]);
+    pay(world, "@ 8 --id old-replaced --source counter").await.unwrap();
+    assert_eq!(received(world).await, ["7", "8"]);
 }
 
 /// The request `two` and its first replacement are void, and the second replacement pays 3 KAS.
