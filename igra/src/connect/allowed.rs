@@ -82,3 +82,18 @@ impl Allowed {
         self.entries.split_whitespace().filter_map(parse).collect()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_older_entry_in_the_secret_does_not_lower_a_confirmed_nonce() {
+        let confirmed = |secret: Option<&str>| {
+            let entries = "unpaidFrom=9 unpaidFrom=812 depth=900 unpaidFrom=x unpaidFrom=0".to_owned();
+            Allowed { secret: secret.map(str::to_owned), entries, refused: Vec::new() }.greatest("unpaidFrom")
+        };
+
+        assert_eq!([Some("ours"), None].map(confirmed), [Some(812), None]);
+    }
+}
