@@ -263,15 +263,12 @@ async fn follow_survivors(cluster: &Cluster, plan: &mut Plan, with_keys: &[Strin
     for name in with_keys {
         let view = PodExec::new(cluster, &plan.group, name).status("policy").await;
         let Some(hash) = view.ok().and_then(|view| view.signed_policy?.baseline) else { continue };
-        let enforced = plan.older.iter().find(|known| known.hash() == hash).with_context(|| {
+        *previous = timelock::newer_baseline(previous, hash, &plan.older).with_context(|| {
             format!(
                 "{name} still enforces the previous policy {hash}, which the backup lacks. Run `igra backup` \
                  with the same location, and then this command again"
             )
         })?;
-        if enforced.binding().serial > previous.binding().serial {
-            *previous = enforced.clone();
-        }
     }
     Ok(())
 }

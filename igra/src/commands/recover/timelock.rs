@@ -81,8 +81,21 @@ impl Candidate {
     }
 }
 
+/// The newer of a previous policy and the one that a member enforces. None if that one is not among the `known`.
+pub fn newer_baseline(
+    previous: &SignedPolicy,
+    enforced: Digest,
+    known: &[SignedPolicy],
+) -> Option<SignedPolicy> {
+    let enforced = known.iter().find(|it| it.hash() == enforced)?;
+    let newer = if enforced.binding().serial > previous.binding().serial { enforced } else { previous };
+    Some(newer.clone())
+}
+
 #[cfg(test)]
 mod tests {
+    use igra_config::Binding;
+
     use super::*;
 
     const OLD: Digest = Digest([1; 32]);
@@ -104,6 +117,20 @@ mod tests {
         assert_eq!(previous(NEW, &[IN_TIMELOCK, IN_TIMELOCK, liar], 0), Some(OLD));
         assert_eq!(previous(NEW, &[Followed { hash: NEW, ..SETTLED }, IN_TIMELOCK], 0), Some(OLD));
         assert_eq!([899, 900].map(|now| previous(later, &[IN_TIMELOCK], now)), [Some(OLD), Some(NEW)]);
+    }
+
+    #[test]
+    fn a_survivor_never_gets_an_older_previous_policy_than_it_enforces() {
+        let file = include_bytes!("../../../../releases/1ba75f5d/owners/signed-policy.yaml");
+        let sample = SignedPolicy::parse("".as_ref(), file).unwrap();
+        let rules = sample.rules("".as_ref()).unwrap();
+        let known = [1, 2, 3].map(|serial| {
+            SignedPolicy::new(Binding { serial, ..sample.binding().clone() }, &rules, sample.owners().clone())
+        });
+        let serial = |enforced| newer_baseline(&known[1], enforced, &known).map(|it| it.binding().serial);
+
+        assert_eq!(known.each_ref().map(|it| serial(it.hash())), [Some(2), Some(2), Some(3)]);
+        assert_eq!(serial(sample.hash()), None);
     }
 
     #[test]
