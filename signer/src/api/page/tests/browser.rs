@@ -18,11 +18,16 @@ use tokio::{
 use super::{
     OPEN, READ, busy,
     driver::{Browser, ENTER, TAB},
-    empty, serve, serve_with, sick, tokens,
+    empty,
+    search::deposit_address,
+    serve, serve_with, sick, tokens,
 };
 use crate::{
     api::tests::http,
-    books::tests::member::{Chain, Member},
+    books::{
+        Via,
+        tests::member::{Chain, Member, customers_coin},
+    },
 };
 
 const PHONE: u32 = 375;
@@ -70,7 +75,7 @@ const OVERPRINTED: &str = r#"
 
 /// Finds payments that do not show the id under which they were asked for.
 const WITHOUT_ID: &str = r#"
-    return [...document.querySelectorAll("section:not([aria-labelledby=deposits]) .payments tbody th")]
+    return [...document.querySelectorAll("section:not([aria-labelledby=deposits]) .payments:not(#forwarded) tbody th")]
         .map(cell => cell.innerText).filter(text => !/request-\d+/.test(text));
 "#;
 
@@ -116,6 +121,8 @@ async fn everybody_can_read_the_page_on_any_screen_by_day_and_by_night() {
         ("busy", &busy, String::new(), "svg .line"),
         ("found", &busy, "?id=request-1".to_owned(), "#found table"),
         ("not-found", &empty, format!("?id={}", "w".repeat(300)), "#found p"),
+        ("deposit", &busy, format!("?id={}", "cc".repeat(32)), "#forwarded"),
+        ("not-forwarded", &empty, format!("?id={}", deposit_address(7)), "#found code"),
         ("gap", &with_gap, String::new(), "svg .gap"),
         ("empty", &empty, String::new(), "#chart + p"),
         ("sick", &sick, String::new(), "#waiting"),
@@ -215,6 +222,12 @@ async fn a_search_by_keyboard_follows_its_payment_and_keeps_what_is_being_typed(
     assert_eq!(browser.run(field).await, json!(["wanted", "request-8-b", 11]));
     browser.press(&format!("is{ENTER}")).await;
     until_result(&browser, "Not found at this member: request-8-bis").await;
+
+    browser.run("document.getElementById('wanted').focus(); document.activeElement.select()").await;
+    browser.press(&format!("{}{ENTER}", deposit_address(7))).await;
+    until_result(&browser, "only once it is forwarded").await;
+    served.trio.lock().unwrap().deposit_via(25, Via::Account(7, customers_coin(1)));
+    until_result(&browser, "account 7").await;
     assert_eq!(browser.complaints().await, [] as [String; 0]);
 }
 

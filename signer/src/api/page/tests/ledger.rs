@@ -1,7 +1,14 @@
 //! Tests the parts of the page that come from the ledger.
 
-use super::{HOUR, OPEN, busy, empty, group::Trio, section, serve};
-use crate::{api::page::payments::Payments, books::Via, date::utc_now};
+use super::{HOUR, OPEN, busy, empty, group::Trio, section, serve, serve_with};
+use crate::{
+    api::page::payments::Payments,
+    books::{
+        Via,
+        tests::member::{Chain, Member},
+    },
+    date::utc_now,
+};
 
 #[tokio::test]
 async fn final_and_settled_payments_are_shown_with_id_and_memo_after_a_restart() {
@@ -77,5 +84,32 @@ async fn the_chart_ends_with_the_final_balance_and_leaves_out_what_is_not_final(
     assert!(page.contains("ranges from 700\u{a0}KAS to 900\u{a0}KAS"), "{page}");
     let chart = section(&page, "chart");
     assert!(chart.contains("900 KAS at") && !chart.contains("gap"), "{chart}");
-    assert!(section(&serve(empty(), OPEN).await.page().await, "chart").contains("first deposit is final"));
+    assert!(section(&serve(empty(), OPEN).await.page().await, "chart").contains("The chart starts"));
+}
+
+#[tokio::test]
+async fn the_chart_says_that_it_waits_for_the_check_of_a_final_deposit() {
+    let (mut chain, mut member) = (Chain::default(), Member::new());
+    chain.unseen_coin(7);
+    chain.deposit(1_000);
+    member.half_final(&mut chain).await;
+
+    let page = serve_with(empty(), &member.books, OPEN).await.page().await;
+
+    assert!(section(&page, "deposits").contains(", final"), "{page}");
+    assert!(section(&page, "chart").contains("at its Kaspa node"), "{page}");
+}
+
+#[tokio::test]
+async fn a_void_is_not_listed_as_paid_and_its_hash_has_a_label() {
+    let (mut chain, mut member) = (Chain::default(), Member::new());
+    let coins = [1_000, 2_000].map(|sompi| chain.deposit(sompi));
+    chain.pay(coins[0], &[100], 7);
+    chain.void(coins[1], 3);
+    member.await_final(&mut chain).await;
+
+    let page = serve_with(empty(), &member.books, OPEN).await.page().await;
+
+    assert!(!section(&page, "ended").contains("Void"), "{page}");
+    assert!(section(&page, "voided").contains("Request unknown to this memberevent key eeee"), "{page}");
 }

@@ -2,9 +2,14 @@
 
 use axum::http::StatusCode;
 use igra_group::Network;
+use igra_scripts::deposit::{Account, Deposits};
 use igra_tx::EventKey;
 
 use super::{HOUR, OPEN, READ, Served, busy, empty, group::Trio, section, serve, tokens, typed};
+use crate::{
+    books::{Via, tests::member::customers_coin},
+    keys::test_keys::group,
+};
 
 impl Served {
     async fn search(&self, text: &str) -> String {
@@ -21,6 +26,10 @@ impl Served {
     fn transaction_of(&self, event: EventKey) -> String {
         self.trio.lock().unwrap().explain(&event).unwrap().0.transaction.unwrap().to_string()
     }
+}
+
+pub(super) fn deposit_address(account: u32) -> String {
+    Deposits::of(group().wallet()).script(Account(account)).to_address(Network::Simnet).unwrap()
 }
 
 fn key(source: &str, id: &str) -> EventKey {
@@ -82,6 +91,42 @@ async fn a_deposit_and_a_transaction_in_the_mempool_are_found_by_their_ids() {
 
     assert!(deposit.contains("a deposit of 6 500 KAS (account 1042). It is final"), "{deposit}");
     assert!(submitted.contains("request-8Pending"), "{submitted}");
+}
+
+#[tokio::test]
+async fn deposits_are_found_by_the_customers_transaction_and_address_after_a_restart() {
+    let mut trio = Trio::new(3 * HOUR);
+    trio.deposit_via(25, Via::Account(7, customers_coin(0)));
+    trio.pass(HOUR);
+    trio.deposit_via(31, Via::Account(8, customers_coin(1)));
+    trio.restart();
+    let served = serve(trio, OPEN).await;
+
+    for text in ["cc".repeat(32), "CC".repeat(32), customers_coin(1).to_string()] {
+        let result = served.result(&text).await;
+        assert!(result.contains("25 KASaccount 7") && result.contains("31 KASaccount 8"), "{result}");
+    }
+    for (text, state) in [(deposit_address(7), "Final"), (deposit_address(8).to_uppercase(), "Not final yet")]
+    {
+        let result = served.result(&text).await;
+        assert!(result.starts_with("Found") && result.contains(state), "{result}");
+        assert_eq!(result.matches("KASaccount").count(), 1, "{result}");
+    }
+}
+
+#[tokio::test]
+async fn a_search_without_a_forwarded_deposit_says_where_to_look() {
+    let (served, address) = (serve(busy(), OPEN).await, deposit_address(9));
+    for (text, advice) in [
+        ("ee".repeat(32), "igra deposits list"),
+        (address.clone(), "igra deposits list"),
+        (address[..address.len() - 1].to_owned(), "not a valid address on simnet"),
+        (group().wallet().address().to_string(), "own address"),
+    ] {
+        let result = served.result(&text).await;
+        assert!(result.starts_with("Not found") && result.contains(advice), "{result}");
+    }
+    assert!(!served.result("request-99").await.contains("deposit"));
 }
 
 #[tokio::test]
