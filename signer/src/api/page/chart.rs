@@ -30,7 +30,9 @@ struct Chart<'a> {
 pub(super) fn section(balances: Option<&Balances>, now: UnixSeconds) -> Markup {
     let content = match balances.map(|balances| (Chart::of(&balances.points), balances.is_sampled)) {
         Some((Some(chart), is_sampled)) => chart.figure(is_sampled, now),
-        Some((None, _)) => html! { p.soft { "The chart starts when the first deposit is final." } },
+        Some((None, _)) => html! {
+            p.soft { "The chart starts once this member has checked final deposits against the UTXOs at its Kaspa node." }
+        },
         None => html! { p.bad { "This member cannot read its ledger now." } },
     };
     html! { section aria-labelledby="chart" { h2 #chart { "Final balance" } (content) } }

@@ -1,4 +1,4 @@
-//! The page's section with the last payments that are final.
+//! The page's sections with the last payments and voids that are final.
 //!
 //! The ledger has them across restarts. The core adds those that the ledger has not indexed, such as the very latest.
 
@@ -39,28 +39,11 @@ impl Ended {
 
     /// Empty if there are none.
     pub(super) fn section(&self, now: UnixSeconds) -> Markup {
-        let rows = self.rows();
+        let (voided, paid): (Vec<_>, Vec<_>) =
+            self.rows().into_iter().take(MAX_OVER).partition(|row| row.is_void);
         html! {
-            @if !rows.is_empty() {
-                section aria-labelledby="ended" {
-                    h2 #ended { "Recently paid" }
-                    table.payments {
-                        thead { tr { th scope="col" { "Payment" } th scope="col" { "Transaction" } } }
-                        tbody {
-                            @for row in rows.iter().take(MAX_OVER) {
-                                tr {
-                                    (row.named.cell())
-                                    td {
-                                        @if row.is_void { p { "Void: can never be paid" } }
-                                        @if let Some(transaction) = row.transaction { (words::id(&transaction.to_string())) }
-                                        small { "final " (words::relative(row.at, now)) }
-                                    }
-                                }
-                            }
-                        }
-                    }
-                }
-            }
+            (list("ended", "Recently paid", &paid, now))
+            (list("voided", "Recently voided", &voided, now))
         }
     }
 
@@ -92,5 +75,30 @@ impl<'a> Row<'a> {
         };
         let is_void = item.kind == FeedItemKind::Void;
         Some(Self { at: item.time, named, transaction: Some(item.transaction), is_void })
+    }
+}
+
+fn list(id: &str, heading: &str, rows: &[Row<'_>], now: UnixSeconds) -> Markup {
+    html! {
+        @if !rows.is_empty() {
+            section aria-labelledby=(id) {
+                h2 id=(id) { (heading) }
+                table.payments {
+                    thead { tr { th scope="col" { "Payment" } th scope="col" { "Transaction" } } }
+                    tbody {
+                        @for row in rows {
+                            tr {
+                                (row.named.cell())
+                                td {
+                                    @if row.is_void { p { "Void: can never be paid" } }
+                                    @if let Some(transaction) = row.transaction { (words::id(&transaction.to_string())) }
+                                    small { "final " (words::relative(row.at, now)) }
+                                }
+                            }
+                        }
+                    }
+                }
+            }
+        }
     }
 }

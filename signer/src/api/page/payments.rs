@@ -191,8 +191,11 @@ impl<'a> Named<'a> {
             th scope="row" {
                 @match self.amount {
                     Some(amount) => span.amount { (words::kas(amount)) },
-                    // Paid by the others while this signer was away.
-                    None => (words::id(&self.event.to_string())),
+                    // Ended while this signer was away, or cancelled without a request.
+                    None => {
+                        @if self.id.is_some() { "Amount unknown" } @else { "Request unknown to this member" }
+                        small { "event key " (words::id(&self.event.to_string())) }
+                    },
                 }
                 @if let Some(recipient) = self.recipient {
                     small {
