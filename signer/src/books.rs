@@ -10,6 +10,7 @@
 
 mod balances;
 mod clock;
+mod deposit_index;
 mod ended;
 mod feed;
 mod forwards;
@@ -28,11 +29,13 @@ pub(crate) mod tests;
 
 use igra_core::{Family, StoredEnd, StoredTransaction};
 use igra_group::{Depths, Group, Network, Sompi};
+use igra_scripts::deposit::Deposits;
 use igra_tx::{EventKey, Outpoint, Script, TransactionId};
 use tokio::sync::{Semaphore, watch};
 
 pub(crate) use balances::{Balances, Point};
 pub(crate) use clock::Stretch;
+pub(crate) use deposit_index::{DepositQuery, Forwarded};
 pub(crate) use feed::{Excerpt, Start, Wanted};
 pub(crate) use items::Deposit;
 pub(crate) use keeper::{Keeper, Progress};
@@ -53,6 +56,7 @@ pub(crate) struct Books {
     store: Store,
     network: Network,
     wallet: Script,
+    deposit_addresses: Deposits,
     depths: Depths,
     /// Changes after the rows that it describes.
     state: watch::Sender<State>,
@@ -80,6 +84,7 @@ impl Books {
             store,
             network: group.network(),
             wallet: Script::of_wallet(group.wallet()),
+            deposit_addresses: Deposits::of(group.wallet()),
             depths: group.depths(),
             state: watch::channel(state.unwrap_or_default()).0,
             blocks: watch::channel(()).0,

@@ -83,7 +83,8 @@ impl Keeper {
         }
         self.write(draft)?;
         self.queued_from = self.queued_from.max(left.unwrap_or(Place::after(through)));
-        Ok(left.is_some() || through < progress.through)
+        let is_indexing = self.books.index_deposits()?;
+        Ok(is_indexing || left.is_some() || through < progress.through)
     }
 
     /// Returns whether the log has more entries.

@@ -6,7 +6,7 @@ use borsh::{BorshDeserialize, BorshSerialize};
 use igra_core::AcceptedTransaction;
 use igra_events::hyperlane::Route;
 use igra_group::Sompi;
-use igra_tx::{EventKey, Outpoint, TransactionId};
+use igra_tx::{EventKey, Outpoint, Script, TransactionId};
 
 use super::BooksError;
 use crate::store::BookChange;
@@ -20,6 +20,8 @@ pub(super) const RECENT: u8 = b'#';
 /// By account and place: a [`super::recent::Forward`], as long as its block is kept.
 const ACCOUNT: u8 = b'$';
 
+/// The number of the log's last entry that [`super::deposit_index`] has read.
+pub(super) const INDEXED: &[u8] = b"=indexed";
 /// The [`super::recent::Span`].
 pub(super) const SPAN: &[u8] = b"=recent";
 /// The scripts of all reserves that a policy has had.
@@ -28,6 +30,8 @@ pub(super) const RESERVES: &[u8] = b"=reserves";
 pub(super) const STATE: &[u8] = b"=state";
 /// The [`Moment`] up to which the node showed nothing, when it last began anew.
 pub(super) const UNREAD: &[u8] = b"=unread";
+/// By the script of a deposit address and the number of the log's entry: the id of a forward.
+const ADDRESS: u8 = b'a';
 /// By place: a [`Booked`] transaction.
 pub(super) const BOOKED: u8 = b'b';
 /// By coin: its amount, until the transaction that spends it is booked. It is 0 for a coin of others.
@@ -38,6 +42,8 @@ pub(super) const ENDED: u8 = b'e';
 const IMPORTED: u8 = b'i';
 /// By route, nonce and id: a Hyperlane message that was taken.
 const MESSAGE: u8 = b'm';
+/// By a customer's transaction and the number of the log's entry: the id of a forward.
+const ORIGIN: u8 = b'o';
 /// By place: the time of the log's entry about a transaction, until that place is final.
 pub(super) const QUEUED: u8 = b'q';
 /// By transaction: the time of its block and the sum of its outputs, until it is booked.
@@ -150,7 +156,7 @@ impl Sighting {
     }
 }
 
-/// The keys in which this prefix is followed by one of these DAA scores.
+/// The keys in which this prefix is followed by one of these DAA scores or entry numbers.
 pub(super) fn keys_at(prefix: &[u8], scores: Range<u64>) -> Range<Vec<u8>> {
     key_at(prefix, scores.start)..key_at(prefix, scores.end)
 }
@@ -161,6 +167,14 @@ pub(super) fn key_at(prefix: &[u8], daa_score: u64) -> Vec<u8> {
 
 pub(super) fn forwards_of(account: u32) -> Vec<u8> {
     [&[ACCOUNT], account.to_be_bytes().as_slice()].concat()
+}
+
+pub(super) fn deposits_to(address: &Script) -> Vec<u8> {
+    [&[ADDRESS], address.bytes.as_slice()].concat()
+}
+
+pub(super) fn deposits_by(transaction: &TransactionId) -> Vec<u8> {
+    [&[ORIGIN], transaction.as_bytes().as_slice()].concat()
 }
 
 pub(super) fn queued(place: Place, time: u64) -> BookChange {

@@ -1,10 +1,12 @@
-//! The page's section with the last deposits.
+//! The page's section with the last deposits, and the deposits that a search has found.
 
 use igra_core::UnixSeconds;
+use igra_scripts::deposit::MINIMUM;
+use igra_tx::TransactionId;
 use maud::{Markup, html};
 
 use super::words;
-use crate::books::{Deposit, Via};
+use crate::books::{Deposit, Forwarded, Located, Via};
 
 /// Empty if there are none.
 pub(super) fn section(deposits: &[Deposit], now: UnixSeconds) -> Markup {
@@ -33,6 +35,51 @@ pub(super) fn section(deposits: &[Deposit], now: UnixSeconds) -> Markup {
                     }
                 }
             }
+        }
+    }
+}
+
+/// Empty if there are none.
+pub(super) fn found(Forwarded { forwards, has_more, .. }: &Forwarded) -> Markup {
+    html! {
+        @if !forwards.is_empty() {
+            table.payments #forwarded {
+                thead { tr { th scope="col" { "Deposit, less the forward's fee" } th scope="col" { "State" } } }
+                tbody { @for (id, located) in forwards { (row(id, located)) } }
+            }
+            @if *has_more { p { "Only the latest " (forwards.len()) " deposits are shown." } }
+            (not_forwarded())
+        }
+    }
+}
+
+fn row(forward: &TransactionId, Located { stored, via, time, .. }: &Located) -> Markup {
+    html! {
+        tr {
+            th scope="row" {
+                span.amount { (words::kas(stored.received())) }
+                @if let Some(Via::Account(account, coin)) = via {
+                    small.own { "account " (account) }
+                    small { "sent in " (words::id(&coin.transaction.to_string())) }
+                }
+            }
+            td {
+                p { strong { @if stored.is_final { "Final" } @else { "Not final yet" } } }
+                small { "forwarded in " (words::id(&forward.to_string())) }
+                @if let Some(time) = time { small { "accepted at " (words::exact(*time)) } }
+            }
+        }
+    }
+}
+
+/// Members do not watch deposit addresses, so they cannot tell a waiting deposit from one that was never sent.
+pub(super) fn not_forwarded() -> Markup {
+    html! {
+        p {
+            "A customer's deposit appears here only once it is forwarded to the group, usually within minutes. "
+            "It waits safely at its deposit address if it is below " (words::kas(MINIMUM)) ", if the forwarder is down or "
+            "paused, or if the account is beyond the forwarder's range. "
+            code { "igra deposits list ACCOUNT" } " shows the waiting deposits."
         }
     }
 }

@@ -9,7 +9,7 @@ use maud::{Markup, html};
 use super::{
     deposits,
     payments::{Named, sentence},
-    search::{Found, MOST, Match},
+    search::{Found, MOST, Match, TextKind},
     words,
 };
 use crate::books::Located;
@@ -18,7 +18,7 @@ use crate::books::Located;
 pub(super) fn form(wanted: Option<&str>) -> Markup {
     html! {
         form role="search" {
-            label for="wanted" { "Search by request id, event key or transaction id" }
+            label for="wanted" { "Search by request id, event key, transaction id or deposit address" }
             input #wanted type="search" name="id" value=[wanted.map(shown)] autofocus[wanted.is_some()]
                 aria-describedby=[wanted.map(|_| "result")] autocapitalize="off" autocomplete="off" spellcheck="false";
             button { "Search" }
@@ -28,21 +28,19 @@ pub(super) fn form(wanted: Option<&str>) -> Markup {
 }
 
 pub(super) fn section(wanted: &str, found: &Found, network: Network, now: UnixSeconds) -> Markup {
-    let Found { transaction, payments, refused } = found;
-    let is_empty = transaction.is_none() && payments.is_empty() && refused.is_empty();
+    let Found { kind, transaction, forwarded, payments, refused } = found;
+    let is_empty =
+        transaction.is_none() && forwarded.forwards.is_empty() && payments.is_empty() && refused.is_empty();
     html! {
         section aria-labelledby="result" {
             h2 #result {
                 @if is_empty { "Not found at this member: " } @else { "Found: " }
                 bdi { (shown(wanted)) }
             }
-            @if is_empty {
-                p {
-                    "This member has no request with exactly this id or event key, and no transaction with this id. "
-                    "Another member may have it, so send a request again only with the same id. "
-                    "For older requests that the policy denied on arrival, see the audit log."
-                }
+            @if forwarded.is_partial {
+                p { strong { "This member is still indexing its deposits, so some may be missing here." } }
             }
+            @if is_empty { (not_found(*kind, network)) }
             @if let Some(located) = transaction { (about(located)) }
             @for refusal in refused {
                 p {
@@ -56,7 +54,33 @@ pub(super) fn section(wanted: &str, found: &Found, network: Network, now: UnixSe
                     tbody { @for payment in payments { (row(payment, now)) } }
                 }
             }
+            (deposits::found(forwarded))
         }
+    }
+}
+
+fn not_found(kind: TextKind, network: Network) -> Markup {
+    let no_request = html! {
+        p {
+            "This member has no request with exactly this id or event key, and no transaction with this id. "
+            "Another member may have it, so send a request again only with the same id. "
+            "For older requests that the policy denied on arrival, see the audit log."
+        }
+    };
+    match kind {
+        TextKind::Other => no_request,
+        TextKind::Hash => html! { (no_request) (deposits::not_forwarded()) },
+        TextKind::Address => html! {
+            p { "This member has no deposit that was forwarded from this address. To find a payment, search for its id." }
+            (deposits::not_forwarded())
+        },
+        TextKind::GroupAddress => html! {
+            p { "This is the group's own address. To find a deposit to it, search for the transaction id." }
+        },
+        TextKind::InvalidAddress => html! {
+            p { "This is not a valid address on " (network.as_str()) ". Check its prefix, and copy it again." }
+            (no_request)
+        },
     }
 }
 

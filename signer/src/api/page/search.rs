@@ -1,29 +1,43 @@
-//! Finds payments by the id of a request, by an event key or by a transaction id.
+//! Finds payments by the id of a request, by an event key or by a transaction id, and deposits by the customer's
+//! transaction or address.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use futures::future::try_join_all;
 use igra_core::{Explanation, Overview, RefusedEvent, SessionView, SourceName, UnixSeconds};
-use igra_tx::{EventKey, TransactionId};
+use igra_group::Network;
+use igra_tx::{EventKey, Script, TransactionId};
 
 use super::from_books;
 use crate::{
     api::{Api, books::with_requests, error::ApiError},
-    books::{Books, BooksError, Located, Place},
+    books::{Books, BooksError, DepositQuery, Forwarded, Located, Place},
     handle::NoAnswer,
 };
 
-/// The most payments of one transaction that are looked up.
+/// The most payments of one transaction, and the most deposits, that are looked up.
 pub(super) const MOST: usize = 20;
 /// The most questions in the loop's queue at once. Other readers need the rest of it.
 const AT_ONCE: usize = 16;
 
 /// All that fits one text. Several sources may have used the same id.
 pub(super) struct Found {
+    pub kind: TextKind,
     pub transaction: Option<Located>,
+    pub forwarded: Forwarded,
     pub payments: Vec<Match>,
     /// The last refusal of each request that this member has not taken.
     pub refused: Vec<RefusedEvent>,
+}
+
+/// What a text could be, besides the id of a request.
+#[derive(Clone, Copy)]
+pub(super) enum TextKind {
+    Hash,
+    Address,
+    GroupAddress,
+    InvalidAddress,
+    Other,
 }
 
 pub(super) struct Match {
@@ -55,7 +69,26 @@ pub(super) async fn find(api: &Api, overview: &Overview, text: &str) -> Result<F
         payments.push(Match { view, explanation, accepted: times.get(place).copied().flatten() });
     }
     let refused = overview.refused.iter().filter(|refused| keys.remove(&refused.event)).cloned().collect();
-    Ok(Found { transaction, payments, refused })
+    let (kind, query) = classify(text, api.identity.network, &overview.group.address);
+    let forwarded = match query {
+        Some(query) => from_books(api, move |books| books.find_deposits(&query, MOST)).await?,
+        None => Forwarded::default(),
+    };
+    Ok(Found { kind, transaction, forwarded, payments, refused })
+}
+
+fn classify(text: &str, network: Network, group_address: &str) -> (TextKind, Option<DepositQuery>) {
+    // QR codes have addresses in capitals, and an outpoint is `TRANSACTION:INDEX`.
+    let text = text.to_ascii_lowercase();
+    if let Some(id) = text.split(':').next().and_then(hash) {
+        return (TextKind::Hash, Some(DepositQuery::Transaction(id)));
+    }
+    match Script::of_address(network, &text) {
+        Ok(_) if text == group_address => (TextKind::GroupAddress, None),
+        Ok(script) => (TextKind::Address, Some(DepositQuery::Address(script))),
+        Err(_) if text.starts_with("kaspa") && text.contains(':') => (TextKind::InvalidAddress, None),
+        Err(_) => (TextKind::Other, None),
+    }
 }
 
 /// The key that a request with this id has under each source that the group has or had.
