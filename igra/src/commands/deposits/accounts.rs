@@ -12,6 +12,9 @@ use crate::{
     terminal::Bar,
 };
 
+/// The fewest accounts that a forwarder watches beyond its `--accounts`.
+const LEAST_MARGIN: u32 = 1_000;
+
 #[derive(Args, Debug)]
 pub struct Accounts {
     /// Accounts such as 42, or ranges such as 0-999, which include both ends
@@ -22,6 +25,10 @@ pub struct Accounts {
 impl Accounts {
     pub fn iter(&self) -> impl Iterator<Item = Account> {
         self.ranges.iter().flat_map(Clone::clone).map(Account)
+    }
+
+    pub fn highest(&self) -> u32 {
+        self.ranges.iter().map(|range| *range.end()).max().unwrap_or(0)
     }
 
     pub fn count(&self) -> usize {
@@ -43,6 +50,11 @@ impl Accounts {
         }
         Ok(())
     }
+}
+
+/// How many accounts a forwarder with this `--accounts` watches, from account 0.
+pub fn with_margin(accounts: u32) -> u32 {
+    accounts.saturating_add(LEAST_MARGIN.max(accounts / 10))
 }
 
 /// Passes each UTXO at the addresses of some accounts to the function.

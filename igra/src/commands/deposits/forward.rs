@@ -48,7 +48,10 @@ use self::{
     survey::{Deposit, Survey},
     table::Table,
 };
-use super::{accounts::each_utxo, waiting::ForwardDepths};
+use super::{
+    accounts::{each_utxo, with_margin},
+    waiting::ForwardDepths,
+};
 use crate::{
     connect::urls::CompanionUrlFlags,
     kaspad::{Kaspad, NodeFlags, Submitted},
@@ -70,8 +73,6 @@ The forwarder runs until it is stopped. It stores nothing, and you can run any n
 /// The time between two rounds, unless work is left.
 const POLL: Duration = Duration::from_millis(250);
 const SUBMITTED_AT_ONCE: usize = 16;
-/// The fewest accounts that are watched beyond `--accounts`.
-const LEAST_MARGIN: u32 = 1_000;
 
 #[derive(Args, Debug)]
 pub struct Forward {
@@ -127,7 +128,7 @@ impl Forward {
 
     /// Returns only if it cannot start.
     async fn forward(&self, group: &Group, reports: &RefCell<Reports>) -> Result<()> {
-        let watched = self.accounts + LEAST_MARGIN.max(self.accounts / 10);
+        let watched = with_margin(self.accounts);
         let admin = Admin::start(self.metrics, self.accounts, watched).await?;
         let (deposits, depths) = (Deposits::of(group.wallet()), ForwardDepths::of(group));
         let (progress, for_table) = (Progress::new(), deposits.clone());

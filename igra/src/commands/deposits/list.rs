@@ -12,7 +12,7 @@ use igra_tx::Coin;
 use serde::Serialize;
 
 use super::{
-    accounts::Accounts,
+    accounts::{Accounts, with_margin},
     waiting::{ForwardDepths, State},
 };
 use crate::{kaspad::NodeFlags, terminal::Output, wallet::WalletFlags};
@@ -31,6 +31,9 @@ pub struct List {
     wallet: WalletFlags,
     #[command(flatten)]
     kaspad: NodeFlags,
+    /// The forwarder's --accounts, to mark accounts beyond its range. Defaults to spec.forwarder.accounts of the SignerGroup
+    #[arg(long, value_name = "N")]
+    forwarder_accounts: Option<u32>,
     #[arg(long, value_enum, default_value_t)]
     output: Output,
 }
@@ -39,6 +42,8 @@ pub struct List {
 #[serde(rename_all = "camelCase")]
 struct Listing {
     minimum_sompi: Amount,
+    /// None if the forwarder's range is not known.
+    last_watched_account: Option<u32>,
     utxos: Vec<Row>,
 }
 
@@ -53,11 +58,15 @@ struct Row {
     state: State,
     /// None for a UTXO that is never forwarded.
     blocks_left: Option<u64>,
+    beyond_range: Option<bool>,
 }
 
 impl List {
     pub async fn run(self) -> Result<()> {
-        let group = self.wallet.group().await?;
+        let (group, spec) = self.wallet.group_and_spec().await?;
+        let declared = spec.and_then(|spec| spec.forwarder).map(|forwarder| forwarder.accounts);
+        let last_watched_account =
+            self.forwarder_accounts.or(declared).map(|accounts| with_margin(accounts) - 1);
         let (node, depths) = (self.kaspad.connect(group.network()).await?, ForwardDepths::of(&group));
         let (daa_score, mut utxos) = (node.daa_score().await?, Vec::new());
         let keep = |account: Account, utxo: Coin| {
@@ -70,13 +79,14 @@ impl List {
                 state,
                 blocks_left: (state != State::BelowMinimum)
                     .then_some(depths.ready_at(&utxo).saturating_sub(daa_score)),
+                beyond_range: last_watched_account.map(|last| account.0 > last),
             });
         };
         self.accounts.scan(&node, &Deposits::of(group.wallet()), keep).await?;
         // Ranges may overlap.
         utxos.sort_unstable();
         utxos.dedup();
-        match self.print(&Listing { minimum_sompi: Amount(MINIMUM), utxos }) {
+        match self.print(&Listing { minimum_sompi: Amount(MINIMUM), last_watched_account, utxos }) {
             // The reader has seen enough, as `head` does.
             Err(error) if error.kind() == ErrorKind::BrokenPipe => Ok(()),
             printed => printed.context("could not write the list"),
@@ -86,7 +96,10 @@ impl List {
     fn print(&self, listing: &Listing) -> io::Result<()> {
         let mut out = BufWriter::new(io::stdout());
         match self.output {
-            Output::Text => write_table(&mut out, &listing.utxos)?,
+            Output::Text => {
+                write_table(&mut out, &listing.utxos)?;
+                write_range(&mut out, listing, self.accounts.highest())?;
+            }
             Output::Json => {
                 serde_json::to_writer(&mut out, listing)?;
                 writeln!(out)?;
@@ -101,14 +114,15 @@ fn write_table(out: &mut impl Write, rows: &[Row]) -> io::Result<()> {
         return writeln!(out, "No UTXO is waiting at these accounts.");
     }
     writeln!(out, "{:<10}  {:<68}  {:>16}  STATE", "ACCOUNT", "UTXO", "KAS")?;
-    for Row { account, deposit_outpoint, amount_sompi, state, blocks_left, .. } in rows {
+    for Row { account, deposit_outpoint, amount_sompi, state, blocks_left, beyond_range, .. } in rows {
         let (amount, state) = (amount_sompi.0.to_kas(), state.as_str());
         let left = blocks_left
             .filter(|left| *left > 0)
             .map(|left| format!(" for {}", plural(left, "block", "blocks")));
+        let beyond = if *beyond_range == Some(true) { ", beyond the forwarder's range" } else { "" };
         writeln!(
             out,
-            "{account:<10}  {deposit_outpoint:<68}  {amount:>16}  {state}{}",
+            "{account:<10}  {deposit_outpoint:<68}  {amount:>16}  {state}{}{beyond}",
             left.unwrap_or_default()
         )?;
     }
@@ -127,6 +141,22 @@ fn write_table(out: &mut impl Write, rows: &[Row]) -> io::Result<()> {
         }
     }
     Ok(())
+}
+
+fn write_range(out: &mut impl Write, listing: &Listing, highest: u32) -> io::Result<()> {
+    let may_be_beyond = |row: &Row| row.account.0 >= with_margin(1);
+    match listing.last_watched_account {
+        Some(last) if highest > last => writeln!(
+            out,
+            "Accounts above {last} are beyond the forwarder's range. Their deposits wait until you raise \
+             spec.forwarder.accounts, or the forwarder's --accounts."
+        ),
+        None if listing.utxos.iter().any(may_be_beyond) => writeln!(
+            out,
+            "An account may be beyond the forwarder's range. To check, pass its --accounts as --forwarder-accounts."
+        ),
+        Some(_) | None => Ok(()),
+    }
 }
 
 fn advice(state: State) -> String {
