@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use anyhow::{Context, Result, ensure};
 use clap::Args;
-use igra_crds::convert::group_of;
+use igra_crds::{SignerGroupSpec, convert::group_of};
 use igra_group::{Group, SignatureScheme, Sompi};
 use igra_scripts::deposit::{FORWARD_FEE, MINIMUM};
 use kube::ResourceExt;
@@ -26,19 +26,26 @@ pub struct WalletFlags {
 
 impl WalletFlags {
     pub async fn group(&self) -> Result<Group> {
-        let group = match &self.config {
-            Some(file) => group_file::read(file)?.0,
+        Ok(self.group_and_spec().await?.0)
+    }
+
+    /// A member's config.yaml has no spec.
+    pub async fn group_and_spec(&self) -> Result<(Group, Option<SignerGroupSpec>)> {
+        let (group, spec) = match &self.config {
+            Some(file) if group_file::manifests(file)?.is_empty() => (group_file::read(file)?.0, None),
+            Some(file) => group_file::resource(file).map(|(resource, group)| (group, Some(resource.spec)))?,
             None => {
                 let (_, resource) = self
                     .cluster
                     .find()
                     .await
                     .context("without --config, the group must be in the cluster")?;
-                group_of(&resource.spec)
-                    .with_context(|| format!("the SignerGroup {} is not valid", resource.name_any()))?
+                let group = group_of(&resource.spec)
+                    .with_context(|| format!("the SignerGroup {} is not valid", resource.name_any()))?;
+                (group, Some(resource.spec))
             }
         };
-        Ok(group.expecting(self.expect_address.as_deref())?)
+        Ok((group.expecting(self.expect_address.as_deref())?, spec))
     }
 
     /// The group, if it can spend every deposit that is forwarded to it.

@@ -60,6 +60,15 @@ async fn deposits_before_and_after_the_start_reach_the_feed_with_their_accounts_
         [json!([5, utxos[2].to_string(), "below_minimum"]), json!([1_100, utxos[5].to_string(), "ready"])]
     );
     assert!(world.shell(&list).await.contains("0.19999999 KAS in 1 UTXO. A UTXO below 0.2 KAS is safe"));
+    assert!(world.shell(&list).await.contains("may be beyond the forwarder's range"));
+    let told = world.shell(&format!("{list} --forwarder-accounts 100")).await;
+    assert!(told.contains("ready, beyond the forwarder's range") && told.contains("above 1099"), "{told}");
+    let raised: Value =
+        world.shell(&format!("{list} --forwarder-accounts 101 --output json")).await.parse().unwrap();
+    assert_eq!(
+        json!([raised["lastWatchedAccount"], raised["utxos"][1]["beyondRange"]]),
+        json!([1_100, false])
+    );
     assert!(forwarder.stop().await.unwrap().success());
     world.stop().await;
 }
