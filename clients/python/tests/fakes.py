@@ -2,6 +2,7 @@
 
 import json
 import socket
+import ssl
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
@@ -86,6 +87,7 @@ class GroupTest(TestCase):
         chance = patch.object(SystemRandom, "random", return_value=0.5)
         self.chance = chance.start()
         self.addCleanup(chance.stop)
+        self.agents = set[str]()
         self.members = [Member(name, self.group) for name in NAMES[: len(self.group.public_keys)]]
         self.alpha, self.beta, self.gamma = self.members[:3]
         self.urls = [self.serve(member) for member in self.members]
@@ -101,14 +103,15 @@ class GroupTest(TestCase):
         for member in self.members:
             member.on(path, *responses)
 
-    def serve(self, *members: Member) -> str:
-        """With several members, this is a load balancer."""
-        turns = cycle(members)
+    def serve(self, *members: Member, pem: str | None = None) -> str:
+        """With several members, this is a load balancer. `pem` is a file with a TLS key and certificates."""
+        turns, agents = cycle(members), self.agents
 
         class Handler(BaseHTTPRequestHandler):
             def do_GET(self) -> None:
                 url, body = urlsplit(self.path), self.rfile.read(int(self.headers["Content-Length"] or 0))
                 content = json.loads(body) if body else dict(parse_qsl(url.query))
+                agents.add(self.headers["User-Agent"])
                 response = next(turns).respond(url.path, content, self.headers["Igra-Member"])
                 if response.body is None:
                     self.rfile.read()
@@ -122,10 +125,14 @@ class GroupTest(TestCase):
             do_POST = do_GET
 
         server = ThreadingHTTPServer(("127.0.0.1", 0), Handler)
+        if pem:
+            tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+            tls.load_cert_chain(pem)
+            server.socket = tls.wrap_socket(server.socket, server_side=True)
         Thread(target=server.serve_forever, args=[0.01]).start()
         self.addCleanup(server.server_close)
         self.addCleanup(server.shutdown)
-        return f"http://127.0.0.1:{server.server_port}"
+        return f"{'https' if pem else 'http'}://127.0.0.1:{server.server_port}"
 
     def bind(self, prepare: Callable[[socket.socket], None]) -> str:
         port = socket.socket()

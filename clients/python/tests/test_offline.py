@@ -1,8 +1,10 @@
 """Tests addresses, signatures and amounts against the frozen vectors, and the checks of arguments."""
 
+import json
+from decimal import Decimal, localcontext
 from typing import Any
 
-from fakes import APPROVER, GROUP, TOKEN, VECTORS, WALLETS, GroupTest, group_of
+from fakes import APPROVER, GROUP, ROOT, TOKEN, VECTORS, WALLETS, GroupTest, group_of
 
 from igra_client import Approver, Client, to_sompi
 from igra_client._signing import request_hash
@@ -52,6 +54,22 @@ class OfflineTest(GroupTest):
         self.assertEqual(amounts, [1_250_000_000, 1, 2**64 - 1])
         for kas in (12.5, "1e3", "1,5", "-1", "0.000000001", "", "1\n"):
             self.assertRaises((TypeError, ValueError), to_sompi, kas)
+
+    def test_decimals_and_trailing_zeros_are_accepted_but_never_rounded(self) -> None:
+        self.assertEqual(to_sompi("1.500000000000000000"), 150_000_000)
+        with localcontext() as context:
+            context.prec = 3
+            amounts = [to_sompi(Decimal(kas)) for kas in ("1.5", "1E-8", "1E+3", "0E-18", "1234.567890120000")]
+        self.assertEqual(amounts, [150_000_000, 1, 10**11, 0, 123_456_789_012])
+        for kas in (0.1, "1.0000000010", "-1", "NaN", "sNaN", "Infinity", "1E+999999999", "1E-999999999"):
+            self.assertRaisesRegex(ValueError, "not an amount", to_sompi, Decimal(kas))
+
+    def test_an_address_is_judged_as_the_api_judges_it(self) -> None:
+        for case in json.loads((ROOT / "docs/examples/clients/addresses.json").read_bytes()):
+            if case["problem"]:
+                self.assertRaisesRegex(ValueError, case["problem"], GROUP.check_address, case["address"])
+            else:
+                self.assertEqual(GROUP.check_address(case["address"]), case["address"])
 
     def test_bad_arguments_are_refused_before_anything_is_sent(self) -> None:
         client = Client(GROUP, self.urls, source="desk")

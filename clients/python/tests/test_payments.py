@@ -9,6 +9,8 @@ PAY, CANCEL = "/v1/events", "/v1/commands"
 EVENT = event_key(GROUP.network, "desk", "rent")
 LOOKUP = f"/v1/events/{EVENT}"
 UNKNOWN = error(404, "unknown_event")
+ONLY_CANCELLED: Json = {"event": "e", "state": "denied", "firstSeen": 1, "denial": {"code": "cancelled"}}
+ONLY_VOID: Json = {"event": "e", "state": "void", "kind": "void", "transaction": "t", "amountSompi": None}
 
 
 def view(state: str, kind: str = "payment") -> Json:
@@ -178,3 +180,24 @@ class PaymentTest(GroupTest):
 
         self.everywhere(LOOKUP, view("settled"))
         self.assertRaisesRegex(Refused, "too late", self.client().cancel, "rent", "mistake")
+
+    def test_a_mistyped_id_stays_unknown_from_its_first_cancel_to_its_void(self) -> None:
+        self.everywhere(CANCEL, {"by": "shop"}, error(409, "nothing_to_do"))
+        for client in (self.client(), self.trusting(), self.client([self.down, *self.urls[1:]])):
+            for response in (UNKNOWN, ONLY_CANCELLED, ONLY_VOID):
+                self.everywhere(LOOKUP, response)
+                self.assertFalse(client.cancel("rent", "mistake").is_known)
+            self.assertFalse(client.wait_until_final("rent").is_known)
+            self.assertRaisesRegex(Voided, "check the id", client.wait_until_settled, "rent")
+
+    def test_an_id_is_known_only_if_enough_members_have_had_its_request(self) -> None:
+        self.everywhere(CANCEL, {"by": "shop"})
+        for bare in (ONLY_CANCELLED, ONLY_VOID):
+            for trace in ("amountSompi", "payloadHash", "source"):
+                self.everywhere(LOOKUP, bare)
+                self.gamma.on(LOOKUP, {**bare, trace: "1"})
+                self.assertFalse(self.client(self.urls[::-1]).cancel("rent", "mistake").is_known)
+                self.beta.on(LOOKUP, {**bare, trace: "1"})
+                for urls in (self.urls, [self.down, *self.urls[1:]]):
+                    self.assertTrue(self.client(urls).cancel("rent", "mistake").is_known)
+        self.assertTrue(self.client().wait_until_final("rent").is_known)

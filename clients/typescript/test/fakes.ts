@@ -120,6 +120,6 @@ export async function startGroup(test: TestContext, group = GROUP) {
   return { members, alpha, beta, gamma, delta, urls, down, hanging, serve, client, trusting, everywhere, chance };
 }
 
-function read<T>(file: string): T {
+export function read<T>(file: string): T {
   return JSON.parse(readFileSync(new URL(`../../../../${file}`, import.meta.url), "utf8")) as T;
 }

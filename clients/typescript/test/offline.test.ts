@@ -6,7 +6,7 @@ import { inspect } from "node:util";
 
 import { Approver, Client, type GroupOptions, toSompi } from "../src/index.js";
 import { hex, requestHash } from "../src/signing.js";
-import { APPROVER, GROUP, TOKEN, VECTORS, WALLETS, groupOf, startGroup } from "./fakes.js";
+import { APPROVER, GROUP, TOKEN, VECTORS, WALLETS, groupOf, read, startGroup } from "./fakes.js";
 
 test("deposit addresses are those of the vectors", () => {
   for (const wallet of WALLETS.filter((wallet) => wallet.scheme === "schnorr")) {
@@ -52,6 +52,19 @@ test("signatures are those of the vectors", async () => {
 test("amounts are exact or refused", () => {
   assert.deepEqual(["12.5", "0.00000001", "184467440737.09551615"].map(toSompi), [1_250_000_000n, 1n, 2n ** 64n - 1n]);
   for (const kas of [12.5, "1e3", "1,5", "-1", "0.000000001", "", "1\n"]) assert.throws(() => toSompi(kas as string));
+});
+
+test("trailing zeros are accepted, but nothing is rounded", () => {
+  assert.equal(toSompi("1.500000000000000000"), 150_000_000n);
+  assert.throws(() => toSompi("1.0000000010"), /not an amount/);
+});
+
+test("an address is judged as the API judges it", () => {
+  const cases = read<{ address: string; problem: string | null }[]>("docs/examples/clients/addresses.json");
+  for (const { address, problem } of cases) {
+    if (problem) assert.throws(() => GROUP.checkAddress(address), new RegExp(problem));
+    else assert.equal(GROUP.checkAddress(address), address);
+  }
 });
 
 test("bad arguments are refused before anything is sent", async (t) => {

@@ -11,6 +11,8 @@ const [PAY, CANCEL] = ["/v1/events", "/v1/commands"];
 const EVENT = eventKey(GROUP.network, "desk", "rent");
 const LOOKUP = `/v1/events/${EVENT}`;
 const UNKNOWN = error(404, "unknown_event");
+const ONLY_CANCELLED = { event: "e", state: "denied", firstSeen: 1, denial: { code: "cancelled" } };
+const ONLY_VOID = { event: "e", state: "void", kind: "void", transaction: "t", amountSompi: null };
 const RENT = { id: "rent", recipient: GROUP.address, amountSompi: 2n ** 64n - 1n };
 
 function view(state: string, kind = "payment") {
@@ -217,4 +219,53 @@ test("a cancel fails unless a quorum accepts it in time", async (t) => {
 
   everywhere(LOOKUP, view("settled"));
   await assert.rejects(client().cancel("rent", "mistake"), { name: "Refused", code: "already_paid" });
+});
+
+test("a mistyped id stays unknown from its first cancel to its void", async (t) => {
+  const { urls, down, client, trusting, everywhere } = await startGroup(t);
+  everywhere(CANCEL, { by: "shop" }, error(409, "nothing_to_do"));
+  for (const caller of [client(), trusting(), client([down, ...urls.slice(1)])]) {
+    for (const response of [UNKNOWN, ONLY_CANCELLED, ONLY_VOID]) {
+      everywhere(LOOKUP, response);
+      assert.deepEqual(await caller.cancel("rent", "mistake"), { event: EVENT, isKnown: false });
+    }
+    assert.equal((await caller.waitUntilFinal("rent")).isKnown, false);
+    await assert.rejects(caller.waitUntilSettled("rent"), /check the id/);
+  }
+});
+
+test("an id is known only if enough members have had its request", async (t) => {
+  const { beta, gamma, urls, down, client, everywhere } = await startGroup(t);
+  const isKnown = async (at: string[]) => (await client(at).cancel("rent", "mistake")).isKnown;
+  everywhere(CANCEL, { by: "shop" });
+  for (const bare of [ONLY_CANCELLED, ONLY_VOID]) {
+    for (const trace of ["amountSompi", "payloadHash", "source"]) {
+      everywhere(LOOKUP, bare);
+      gamma.on(LOOKUP, { ...bare, [trace]: "1" });
+      assert.equal(await isKnown(urls.toReversed()), false);
+      beta.on(LOOKUP, { ...bare, [trace]: "1" });
+      for (const at of [urls, [down, ...urls.slice(1)]]) assert.ok(await isKnown(at));
+    }
+  }
+  assert.ok((await client().waitUntilFinal("rent")).isKnown);
+});
+
+test("JSON.stringify writes the amounts of results as strings", async (t) => {
+  const { client, trusting, everywhere } = await startGroup(t);
+  const common = { transaction: "t", amountSompi: "7", time: 1 };
+  const items = [{ ...common, key: "fee:t", kind: "fee", daaScore: 1, position: 1 }];
+  const page = { items, next: "n", more: false, balanceSompi: "9", through: 1, from: 0, to: 1, finalThrough: 0 };
+  everywhere("/v1/deposits", { deposits: [{ ...common, depositOutpoint: "t:0", confirmations: 1 }] });
+  for (const path of ["/v1/feed", "/v1/feed/provisional"]) everywhere(path, page);
+
+  assert.match(JSON.stringify(await client().pendingDeposits(0)), /"amountSompi":"7"/);
+  assert.match(JSON.stringify(await client().provisionalFeed().next()), /"amountSompi":"7"/);
+  assert.match(JSON.stringify(await trusting().feed().next()), /"balanceSompi":"9"/);
+  for (const state of ["held", "paid"]) {
+    everywhere(LOOKUP, view(state));
+    for (const payment of [await client().payment("rent"), await trusting().payment("rent")]) {
+      assert.match(JSON.stringify(payment), /"amountSompi":"18446744073709551615"/);
+      assert.deepEqual(structuredClone(payment), payment);
+    }
+  }
 });

@@ -309,6 +309,18 @@ pub(super) mod tests {
         assert_eq!(recipient(&foreign), (VerifyCode::WrongNetwork, "recipient".to_owned()));
     }
 
+    #[test]
+    fn a_wrong_recipient_is_told_what_is_wrong_and_no_other_spelling_is_accepted() {
+        let cases = include_str!("../../../docs/examples/clients/addresses.json");
+        for case in serde_json::from_str::<Vec<serde_json::Value>>(cases).unwrap() {
+            let checked = script_of(Network::Simnet, case["address"].as_str().unwrap());
+            match case["problem"].as_str() {
+                Some(problem) => assert!(checked.unwrap_err().message.contains(problem), "{case}"),
+                None => assert!(checked.is_ok(), "{case}"),
+            }
+        }
+    }
+
     proptest! {
         #[test]
         fn any_bytes_decode_to_an_error_or_to_what_encodes_to_the_same_bytes(bytes: Vec<u8>, versioned: bool) {

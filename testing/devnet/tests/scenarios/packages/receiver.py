@@ -19,6 +19,7 @@ class Receiver(BaseHTTPRequestHandler):
     def do_POST(self) -> None:
         body = self.rfile.read(int(self.headers["content-length"]))
         payload = WEBHOOK.verify(body, dict(self.headers))
+        assert self.headers["user-agent"].startswith("igra-webhooks/")
         if next(ATTEMPTS) == 0:
             status = 302
         elif payload["type"] == "igra.paid" and not os.path.exists("open"):

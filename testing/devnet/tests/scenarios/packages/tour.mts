@@ -63,6 +63,7 @@ const notice = await first(client.provisionalFeed(state), (page) => page.notices
 assert.deepEqual([notice.type, notice.final, notice.item.transaction], ["settled", false, payment.transaction]);
 const item = await first(client.feed(), (page) => page.items.find((it) => it.event === event));
 assert.deepEqual([item.key, item.amountSompi, item.id, item.memo], [notice.item.key, paid.amountSompi, paid.id, "Grüße"]);
+assert.match(JSON.stringify([payment, notice, await client.feed().next()]), /"amountSompi":"2500000000"/);
 assert.equal((await client.waitUntilFinal(paid.id)).state, "paid");
 assert.deepEqual(await client.pendingDeposits(0), []);
 console.log(payment.transaction);

@@ -75,6 +75,7 @@ assert failure(lambda: client.replace(PAID, RECIPIENT, AMOUNT))[0] == "Refused"
 assert failure(lambda: client.wait_until_settled(STUCK, timeout=1))[0] == "OutcomeUnknown"
 for _ in range(2):
     client.cancel(STUCK, "a mistake")
+    assert not client.cancel(f"{STUCK}-mistyped", "a mistake").is_known
 cancelled = client.payment(STUCK)
 assert cancelled and cancelled.reason in ("cancelled", "void"), cancelled
 
@@ -82,6 +83,7 @@ notice = next(it for page in client.provisional_feed(state) for it in page.notic
 assert (notice.type, notice.final, notice.item.transaction) == ("settled", False, payment.transaction), notice
 item = next(it for page in client.feed() for it in page.items if it.event == event)
 assert (item.key, item.amount_sompi, item.id, item.memo) == (notice.item.key, AMOUNT, PAID, "Grüße"), item
-assert client.wait_until_final(PAID).state == "paid"
+final = client.wait_until_final(PAID)
+assert (final.state, final.is_known) == ("paid", True), final
 assert client.pending_deposits(0) == []
 print(payment.transaction)
