@@ -7,7 +7,7 @@ export function toSompi(kas: string): bigint {
   if (typeof kas !== "string") {
     throw new TypeError('pass the amount as a string, such as "12.5", because a number cannot hold every amount');
   }
-  const parts = /^([0-9]+)(?:\.([0-9]{1,8}))?$/.exec(kas);
+  const parts = /^([0-9]+)(?:\.([0-9]{1,8})0*)?$/.exec(kas);
   if (!parts) {
     throw new RangeError(`"${kas}" is not an amount in KAS: use digits, and at most 8 decimals after a point`);
   }

@@ -2,7 +2,7 @@
 
 import { ECDH } from "node:crypto";
 
-import { scriptAddress, scriptHash } from "./address.js";
+import { checkAddress, scriptAddress, scriptHash } from "./address.js";
 import { checkAccount, checkInteger } from "./amounts.js";
 import { hex, sized, taggedHash, u32 } from "./signing.js";
 
@@ -62,6 +62,11 @@ export class Group {
     this.address = address;
     this.#prefix = prefix;
     this.#dustSompi = dustSompi;
+  }
+
+  /** Returns the address if it is valid on the group's network. Otherwise a RangeError says what is wrong. */
+  checkAddress(address: string): string {
+    return checkAddress(this.network, this.#prefix, address);
   }
 
   /** The address at which the customer with this number deposits. Never reuse a number. */

@@ -2,6 +2,8 @@
 //!
 //! `docs/reference/request.md` says the same for people who write clients.
 
+pub(crate) mod address;
+
 use borsh::{BorshDeserialize, BorshSerialize};
 use igra_group::{GroupId, Network, Sompi, tagged_hash};
 use igra_tx::{EventKey, PayloadHash, Script};
@@ -117,7 +119,7 @@ pub(crate) fn script_of(network: Network, address: &str) -> Result<Script, Verif
             AddressError::NotAnAddress { .. } => VerifyCode::InvalidRecipient,
             AddressError::OtherNetwork { .. } => VerifyCode::WrongNetwork,
         };
-        VerifyError::at(code, "recipient", error.to_string())
+        VerifyError::at(code, "recipient", address::why_refused(address, network))
     })
 }
 

@@ -6,7 +6,7 @@ from collections.abc import Sequence
 
 from cryptography.hazmat.primitives.asymmetric.ec import SECP256K1, EllipticCurvePublicKey
 
-from ._address import script_address, script_hash
+from ._address import check_address, script_address, script_hash
 from ._amounts import check_account, check_integer
 from ._signing import sized, tagged_hash
 
@@ -46,6 +46,10 @@ class Group:
         self.public_keys = tuple(key.hex() for key in keys)
         self.address = address
         self._dust_sompi = dust_sompi
+
+    def check_address(self, address: str) -> str:
+        """Returns the address if it is valid on the group's network. Otherwise a ValueError says what is wrong."""
+        return check_address(self.network, _PREFIXES[self.network], address)
 
     def deposit_address(self, account: int) -> str:
         """The address at which the customer with this number deposits. Never reuse a number."""
