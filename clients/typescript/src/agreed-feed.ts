@@ -8,7 +8,7 @@ import { cursorAt, placeOfCursor, placeOfItem } from "./cursor.js";
 import { FeedGap, Unavailable } from "./errors.js";
 import type { Query } from "./http.js";
 import type { Members } from "./members.js";
-import { type FeedPage, type Item, type Json, readFeedPage, readItem } from "./models.js";
+import { type FeedPage, type Item, type Json, readFeedPage, readItem, serializable } from "./models.js";
 import { Deadline, sleep, unavailable } from "./retries.js";
 
 const POLL_INTERVAL_MS = 1_000;
@@ -84,13 +84,13 @@ function agreedPart(poll: Poll<Claim>, feed: AgreedFeed, query: Query, isPatient
   // Only a page that ends where the agreed items end says anything about the balance after them.
   const level = poll.results.filter(({ value }) => value.end >= last && !isAhead(value));
   const through = poll.reached(level, ({ page }) => (page.more ? 0 : page.through));
-  return {
+  return serializable({
     items,
     cursor: cursorAt(feed.groupId, end),
     more: poll.isEnough(poll.results.filter(({ value }) => value.page.more || isAhead(value))),
     balanceSompi: poll.one(level, (it) => it.page.balanceSompi),
     through: Math.max(through, items.at(-1)?.time ?? 0),
-  };
+  });
 }
 
 /** The items at one place. Their amounts add up only if they are taken together. */

@@ -5,7 +5,7 @@ import { isDeepStrictEqual } from "node:util";
 import { checkInteger } from "./amounts.js";
 import type { Group } from "./group.js";
 import type { Failure } from "./http.js";
-import type { Payment } from "./models.js";
+import { type Payment, serializable } from "./models.js";
 
 /** The name that a URL has given itself, and a value. */
 export interface Vote<V> {
@@ -60,8 +60,13 @@ export function membersNeeded({ threshold, publicKeys: { length: size } }: Group
   return Math.min(Math.max(tolerated + 1, 2), size);
 }
 
-/** A payment is settled, paid or void only if enough members report that, with the same transaction. */
 export function agreedPayment(poll: Poll<Payment>): Payment | null {
+  const [payment, isKnown] = [agreedState(poll), poll.isEnough(poll.results.filter(({ value }) => value.isKnown))];
+  return payment && serializable({ ...payment, isKnown });
+}
+
+/** A payment is settled, paid or void only if enough members report that, with the same transaction. */
+function agreedState(poll: Poll<Payment>): Payment | null {
   const outcomes = ["paid", "void", "settled"];
   for (const state of outcomes) {
     // A paid request is settled too.

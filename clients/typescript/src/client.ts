@@ -9,7 +9,7 @@ import { pages, trustedPage } from "./feeds.js";
 import type { Group } from "./group.js";
 import { type Call, Endpoint } from "./http.js";
 import { Members, OWN_URLS, SAME_ID } from "./members.js";
-import type { FeedPage, Json, Payment, PendingDeposit, ProvisionalPage, Receipt } from "./models.js";
+import type { Cancellation, FeedPage, Json, Payment, PendingDeposit, ProvisionalPage, Receipt } from "./models.js";
 import { readDeposits, readFeedPage, readPayment, text } from "./models.js";
 import { MOST_HELD, follow, readListing, readState } from "./provisional.js";
 import { Deadline, checkTimeout, survey, unavailable } from "./retries.js";
@@ -134,8 +134,10 @@ export class Client {
   async waitUntilSettled(id: string, { timeoutMs = 600_000, signal }: WaitOptions = {}): Promise<Payment> {
     const payment = await this.#wait(id, new Deadline(timeoutMs, signal), (it) => it.isPaid || it.isFinal);
     if (payment.isPaid) return payment;
-    const message = `the request ${id} is void, so it will never be paid: if the payment is still due, call replace`;
-    throw new Voided(message, "void", { event: payment.event });
+    const message = payment.isKnown
+      ? `the request ${id} is void, so it will never be paid: if the payment is still due, call replace`
+      : `${id} is void, but too few members know it: check the id before you refund or call replace`;
+    throw new Voided(message, "void", { event: payment.event, known: payment.isKnown });
   }
 
   /** Waits until the state is `paid` or `void`. Throws OutcomeUnknown after the timeout. */
@@ -146,10 +148,11 @@ export class Client {
   /**
    * Sends a cancel, signed by the first approver, to every member. Returns if a quorum has accepted it.
    *
+   * Any id can be cancelled and becomes void, also a mistyped one, so check `isKnown` of the result.
    * A transaction that members have already signed may still pay the request: `waitUntilFinal` has the outcome.
    * Throws Refused with the code `already_paid` if the payment is settled.
    */
-  async cancel(id: string, reason: string, options: CallOptions = {}): Promise<void> {
+  async cancel(id: string, reason: string, options: CallOptions = {}): Promise<Cancellation> {
     const [approver] = this.#approvers;
     if (!approver) throw new RangeError("a cancel needs a signature: pass an approver who signed the request");
     const cancel: Cancel = { event: this.eventKey(id), reason, request: [this.#requiredSource(), id] };
@@ -160,6 +163,7 @@ export class Client {
       throw new Refused(message, "already_paid", { event, transaction });
     }
     await sendCancel(this.#members, this.group.id, approver, cancel, this.#deadline(options));
+    return { event: cancel.event, isKnown: payment?.isKnown ?? false };
   }
 
   /**

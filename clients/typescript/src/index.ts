@@ -5,5 +5,5 @@ export { Client } from "./client.js";
 export type { CallOptions, ClientOptions, FeedOptions, PaymentRequest, WaitOptions } from "./client.js";
 export { FeedGap, IgraError, OutcomeUnknown, Refused, Unavailable, Voided } from "./errors.js";
 export { Group, type GroupOptions } from "./group.js";
-export type { FeedPage, Item, Notice, Payment, PendingDeposit, ProvisionalPage, Receipt } from "./models.js";
+export type { Cancellation, FeedPage, Item, Notice, Payment, PendingDeposit, ProvisionalPage, Receipt } from "./models.js";
 export { Approver, replacementId } from "./signing.js";

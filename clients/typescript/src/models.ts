@@ -9,6 +9,13 @@ export interface Receipt {
   event: string;
 }
 
+/** A quorum has accepted the cancel of an id. */
+export interface Cancellation {
+  event: string;
+  /** Whether enough members have had a request with this id. If not, the id may be mistyped: do not refund. */
+  isKnown: boolean;
+}
+
 /**
  * A payment request. Enough members confirm the states `settled`, `paid` and `void`, but not the others.
  *
@@ -21,6 +28,8 @@ export interface Payment {
   isPaid: boolean;
   /** Whether the state is `paid` or `void`, and so can never change. */
   isFinal: boolean;
+  /** Whether enough members have had a request with this id. If not, the id may be mistyped: do not refund. */
+  isKnown: boolean;
   amountSompi: bigint | null;
   recipient: string | null;
   memo: string | null;
@@ -94,10 +103,13 @@ export interface PendingDeposit {
 export function readPayment(json: Json): Payment {
   const state = text(json, "state");
   const explanation = isObject(json.explanation) ? json.explanation : {};
-  return {
+  const isPaid = ["settled", "paid"].includes(state) && json.kind !== "void";
+  return serializable({
     event: text(json, "event"),
     state,
-    isPaid: ["settled", "paid"].includes(state) && json.kind !== "void",
+    isPaid,
+    // A cancel alone sets none of these. Older members lack the field `known`.
+    isKnown: isPaid || [json.source, json.amountSompi, json.payloadHash].some(Boolean),
     isFinal: ["paid", "void"].includes(state),
     amountSompi: optional(amount, json, "amountSompi"),
     recipient: optional(text, json, "recipient"),
@@ -105,13 +117,13 @@ export function readPayment(json: Json): Payment {
     transaction: optional(text, json, "transaction"),
     reason: optional(text, explanation, "reason"),
     explanation: optional(text, explanation, "text"),
-  };
+  });
 }
 
 export function readItem(given: Json): Item {
   // A member of an earlier version does not say how a deposit arrived.
   const json = given.kind === "deposit" ? { ...given, via: given.via ?? "unknown" } : given;
-  return {
+  return serializable({
     key: text(json, "key"),
     kind: text(json, "kind"),
     time: integer(json, "time"),
@@ -129,17 +141,17 @@ export function readItem(given: Json): Item {
     depositOutpoint: optional(text, json, "depositOutpoint"),
     reserve: json.reserve === true,
     json,
-  };
+  });
 }
 
 export function readFeedPage(json: Json): FeedPage {
-  return {
+  return serializable({
     items: objects(json, "items").map(readItem),
     cursor: text(json, "next"),
     more: flag(json, "more"),
     balanceSompi: optional(amount, json, "balanceSompi"),
     through: integer(json, "through"),
-  };
+  });
 }
 
 export function readDeposits(json: Json): { deposits: PendingDeposit[]; next: string | null } {
@@ -150,7 +162,16 @@ export function readDeposits(json: Json): { deposits: PendingDeposit[]; next: st
     time: integer(deposit, "time"),
     confirmations: integer(deposit, "confirmations"),
   }));
-  return { deposits, next: optional(text, json, "next") };
+  return { deposits: deposits.map(serializable), next: optional(text, json, "next") };
+}
+
+/** Lets JSON.stringify write amounts as strings, like the API. The method is hidden from comparisons and copies. */
+export function serializable<T extends object>(result: T): T {
+  return Object.defineProperty(result, "toJSON", { value: toJSON, writable: true, configurable: true });
+}
+
+function toJSON(this: Json): Json {
+  return Object.fromEntries(Object.entries(this).map(([name, it]) => [name, typeof it === "bigint" ? String(it) : it]));
 }
 
 /** Anything but a JSON object has no fields. */

@@ -53,6 +53,11 @@ def members_needed(group: Group, quorum: int) -> int:
 
 
 def agreed_payment(poll: Poll[Payment]) -> Payment | None:
+    payment = _agreed_state(poll)
+    return payment and replace(payment, is_known=poll.is_enough(vote for vote in poll.results if vote[1].is_known))
+
+
+def _agreed_state(poll: Poll[Payment]) -> Payment | None:
     """A payment is settled, paid or void only if enough members report that, with the same transaction."""
     for state in ("paid", "void", "settled"):
         # A paid request is settled too.

@@ -15,6 +15,7 @@ from ._group import Group
 from ._http import Call, Endpoint
 from ._members import OWN_URLS, SAME_ID, Members
 from ._models import (
+    Cancellation,
     FeedPage,
     Json,
     Payment,
@@ -119,16 +120,19 @@ class Client:
         payment = self._wait(id, timeout, lambda payment: payment.is_paid or payment.is_final)
         if not payment.is_paid:
             message = f"the request {id} is void, so it will never be paid: if the payment is still due, call replace"
-            raise Voided(message, "void", {"event": payment.event})
+            if not payment.is_known:
+                message = f"{id} is void, but too few members know it: check the id before you refund or call replace"
+            raise Voided(message, "void", {"event": payment.event, "known": payment.is_known})
         return payment
 
     def wait_until_final(self, id: str, *, timeout: float = 7_200) -> Payment:
         """Waits until the state is `paid` or `void`. Raises OutcomeUnknown after the timeout."""
         return self._wait(id, timeout, lambda payment: payment.is_final)
 
-    def cancel(self, id: str, reason: str) -> None:
+    def cancel(self, id: str, reason: str) -> Cancellation:
         """Sends a cancel, signed by the first approver, to every member. Returns if a quorum has accepted it.
 
+        Any id can be cancelled and becomes void, also a mistyped one, so check `is_known` of the result.
         A transaction that members have already signed may still pay the request: `wait_until_final` has the outcome.
         Raises Refused with the code `already_paid` if the payment is settled.
         """
@@ -140,6 +144,7 @@ class Client:
             message = f"it is too late to cancel: the transaction {payment.transaction} has paid the request {id}"
             raise Refused(message, "already_paid", {"event": payment.event, "transaction": payment.transaction})
         send_cancel(self._members, self.group.id, self._approvers[0], cancel, Deadline(self._timeout))
+        return Cancellation(self.event_key(id), bool(payment and payment.is_known))
 
     def replace(
         self, id: str, recipient: str, amount_sompi: int, *, memo: str = "", deadline: int | None = None

@@ -19,6 +19,15 @@ class Receipt:
 
 
 @dataclass(frozen=True)
+class Cancellation:
+    """A quorum has accepted the cancel of an id."""
+
+    event: str
+    is_known: bool
+    """Whether enough members have had a request with this id. If not, the id may be mistyped: do not refund."""
+
+
+@dataclass(frozen=True)
 class Payment:
     """A payment request. Enough members confirm the states `settled`, `paid` and `void`, but not the others.
 
@@ -39,6 +48,8 @@ class Payment:
     """A stable name for what the payment is waiting for, such as `funds_missing`."""
     explanation: str | None
     """The same for people."""
+    is_known: bool = False
+    """Whether enough members have had a request with this id. If not, the id may be mistyped: do not refund."""
 
 
 @dataclass(frozen=True)
@@ -105,10 +116,11 @@ class PendingDeposit:
 
 def read_payment(json: Json) -> Payment:
     state, explanation = required(json, "state", str), optional(json, "explanation", dict) or {}
+    is_paid = state in ("settled", "paid") and json.get("kind") != "void"
     return Payment(
         event=required(json, "event", str),
         state=state,
-        is_paid=state in ("settled", "paid") and json.get("kind") != "void",
+        is_paid=is_paid,
         is_final=state in ("paid", "void"),
         amount_sompi=_optional_amount(json, "amountSompi"),
         recipient=optional(json, "recipient", str),
@@ -116,6 +128,8 @@ def read_payment(json: Json) -> Payment:
         transaction=optional(json, "transaction", str),
         reason=optional(explanation, "reason", str),
         explanation=optional(explanation, "text", str),
+        # A cancel alone sets none of these. Older members lack the field `known`.
+        is_known=is_paid or any(json.get(name) for name in ("source", "amountSompi", "payloadHash")),
     )
 
 
