@@ -9,6 +9,9 @@ use object_store::{
 };
 use webpki_root_certs::TLS_SERVER_ROOT_CERTS;
 
+/// Some firewalls refuse a request without a `User-Agent`.
+pub const USER_AGENT: &str = concat!("igra/", env!("CARGO_PKG_VERSION"));
+
 /// Without one of these an S3 client would ask the machine's metadata service, and fail only after a long time.
 const CREDENTIALS: [&str; 5] = [
     "AWS_ACCESS_KEY_ID",
@@ -25,7 +28,10 @@ pub fn has_s3_credentials() -> bool {
 /// A client with the settings of the variables `AWS_…`. Unless they forbid plain HTTP, the endpoint's scheme decides on TLS.
 pub fn s3(bucket: &str, one_request: Duration, tries_for: Duration) -> Result<AmazonS3Builder> {
     choose_tls();
-    let mut options = ClientOptions::new().with_allow_http(true).with_timeout(one_request);
+    let mut options = ClientOptions::new()
+        .with_allow_http(true)
+        .with_timeout(one_request)
+        .with_user_agent(USER_AGENT.parse()?);
     // `with_client_options` replaces what `from_env` has read.
     for (name, value) in env::vars_os() {
         let key = name
@@ -58,6 +64,7 @@ pub fn http(one_request: Duration) -> Result<reqwest::Client> {
     choose_tls();
     let roots = TLS_SERVER_ROOT_CERTS.iter().map(|root| reqwest::Certificate::from_der(root));
     Ok(reqwest::Client::builder()
+        .user_agent(USER_AGENT)
         .timeout(one_request)
         .tls_certs_merge(roots.collect::<Result<Vec<_>, _>>()?)
         .build()?)
@@ -77,4 +84,25 @@ fn choose_tls() {
     // It fails only if there is a provider already.
     #[allow(deprecated, reason = "the tree has no other library for TLS")]
     let _ = rustls::crypto::ring::default_provider().install_default();
+}
+
+#[cfg(test)]
+mod tests {
+    use axum::{Router, http::HeaderMap};
+    use tokio::net::TcpListener;
+
+    use super::*;
+
+    #[tokio::test]
+    async fn a_request_names_the_program_and_its_version() {
+        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let url = format!("http://{}", listener.local_addr().unwrap());
+        let echo = |headers: HeaderMap| async move { headers["user-agent"].as_bytes().to_vec() };
+        let app: Router = Router::new().fallback(echo);
+        tokio::spawn(async move { axum::serve(listener, app).await });
+
+        let response = http(Duration::from_secs(30)).unwrap().get(url).send().await.unwrap();
+
+        assert_eq!(response.text().await.unwrap(), concat!("igra/", env!("CARGO_PKG_VERSION")));
+    }
 }

@@ -5,6 +5,8 @@ import * as https from "node:https";
 
 import { type Json, isObject, parse } from "./models.js";
 
+const USER_AGENT = "igra-client-typescript/0.3.0";
+const TLS_ADVICE = ". The certificate must be valid for this host, and a private CA must be in the option ca";
 const MAX_BODY_BYTES = 64 * 1024 * 1024;
 const LONGEST_RETRY_AFTER_SECONDS = 300;
 // These have a status from 400 to 499, but say nothing about the call.
@@ -93,12 +95,15 @@ export class Endpoint {
       if (value !== null && value !== undefined) url.searchParams.set(name, String(value));
     }
     const headers = {
+      "user-agent": USER_AGENT,
       ...(call.body && { "content-type": "application/json" }),
       ...(this.#token && { authorization: `Bearer ${this.#token}` }),
       ...(member && { "igra-member": member }),
     };
     const hasTls = url.protocol === "https:";
-    const options = { method: call.body ? "POST" : "GET", headers, agent: false, ca: this.#ca, signal };
+    // The given CA may be an intermediate one.
+    const trust = this.#ca && { ca: this.#ca, allowPartialTrustChain: true };
+    const options = { method: call.body ? "POST" : "GET", headers, agent: false, ...trust, signal };
     const request = (hasTls ? https : http).request(url, options);
     const facts = { wasSent: false, timedOut: false };
     request.on("socket", (socket) => socket.on(hasTls ? "secureConnect" : "connect", () => (facts.wasSent = true)));
@@ -117,7 +122,7 @@ export class Endpoint {
       const code = (error as NodeJS.ErrnoException).code ?? "unknown error";
       if (facts.timedOut) throw new Failure(`no response within ${Math.round(timeoutMs)} ms`, facts);
       if (facts.wasSent) throw new Failure(`the connection broke (${code})`, facts);
-      const advice = /CERT|SIGNATURE/.test(code) ? ". For a private CA, pass ca" : "";
+      const advice = /CERT|SIGNATURE/.test(code) ? TLS_ADVICE : "";
       throw new Failure(`could not connect (${code})${advice}`, facts);
     } finally {
       clearTimeout(limit);

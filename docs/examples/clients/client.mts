@@ -63,7 +63,7 @@ let turn = 0;
 /** Asks one member after the other until one answers. Every call is safe to repeat. */
 async function call<Answer>(path: string, body?: Request): Promise<Answer> {
   const members = setting("API").trim().split(/\s+/);
-  const headers = { authorization: `Bearer ${setting("TOKEN")}` };
+  const headers = { authorization: `Bearer ${setting("TOKEN")}`, "user-agent": "igra-example/1" };
   const content = body ? { method: "POST", body: JSON.stringify(body) } : {};
   for (;;) {
     const member = members[turn++ % members.length];

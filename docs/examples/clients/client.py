@@ -2,6 +2,7 @@
 
 import json
 import os
+import ssl
 import struct
 import sys
 import time
@@ -19,6 +20,9 @@ from cryptography.hazmat.primitives.serialization import load_pem_private_key
 Json = dict[str, Any]
 # Calls take turns, so that a member that stands still holds nothing up.
 MEMBERS = cycle(os.environ.get("API", "").split())
+TLS = ssl.create_default_context()
+# Python 3.13 would refuse a private CA that has no keyUsage.
+TLS.verify_flags &= ~ssl.VERIFY_X509_STRICT
 
 
 def text(value: str) -> bytes:
@@ -48,12 +52,12 @@ def sign(request: Json) -> Json:
 
 def call(path: str, body: Json | None = None) -> Json:
     """Asks one member after the other until one answers. Every call is safe to repeat."""
-    headers = {"Authorization": f"Bearer {os.environ['TOKEN']}"}
+    headers = {"Authorization": f"Bearer {os.environ['TOKEN']}", "User-Agent": "igra-example/1"}
     data = None if body is None else json.dumps(body).encode()
     while True:
         member = next(MEMBERS)
         try:
-            with urlopen(Request(member + path, data, headers), timeout=15) as answer:
+            with urlopen(Request(member + path, data, headers), timeout=15, context=TLS) as answer:
                 result: Json = json.load(answer)
                 return result
         except HTTPError as error:

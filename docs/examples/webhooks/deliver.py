@@ -6,15 +6,22 @@ import hmac
 import json
 import os
 import random
+import ssl
 import sys
 import time
 from collections.abc import Iterator
 from contextlib import closing
+from functools import partial
 from http.client import HTTPConnection, HTTPException, HTTPSConnection
 from pathlib import Path
 from urllib.parse import urlsplit
 
 from igra_client import Client, FeedGap, FeedPage, Group, IgraError, Item, Unavailable
+
+HEADERS = {"content-type": "application/json", "user-agent": "igra-webhooks/1"}
+TLS = ssl.create_default_context()
+# Python 3.13 would refuse a private CA that has no keyUsage.
+TLS.verify_flags &= ~ssl.VERIFY_X509_STRICT
 
 
 def follow(pages: Iterator[FeedPage], cursor: Path, url: str, secret: bytes) -> None:
@@ -59,10 +66,10 @@ def signed_headers(key: str, body: str, secret: bytes) -> dict[str, str]:
 def post(url: str, body: str, headers: dict[str, str]) -> int:
     """Unlike urllib, this does not follow a redirect, which would turn the POST into a GET that succeeds."""
     parts = urlsplit(url)
-    connect = HTTPSConnection if parts.scheme == "https" else HTTPConnection
+    connect = partial(HTTPSConnection, context=TLS) if parts.scheme == "https" else HTTPConnection
     with closing(connect(parts.netloc, timeout=20)) as connection:
         target = (parts.path or "/") + (parts.query and f"?{parts.query}")
-        connection.request("POST", target, body, {**headers, "content-type": "application/json"})
+        connection.request("POST", target, body, HEADERS | headers)
         return connection.getresponse().status
 
 

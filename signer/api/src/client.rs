@@ -12,7 +12,7 @@ use hyper::{
     Method, Request, StatusCode,
     body::Bytes,
     client::conn::http1::{self, SendRequest},
-    header::{AUTHORIZATION, CONTENT_TYPE, HOST},
+    header::{AUTHORIZATION, CONTENT_TYPE, HOST, USER_AGENT},
 };
 use hyper_util::rt::TokioIo;
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
@@ -32,6 +32,8 @@ use crate::{
     rpc,
 };
 
+/// Some firewalls refuse a request without a `User-Agent`.
+const AGENT: &str = concat!("igra/", env!("CARGO_PKG_VERSION"));
 /// For one request, until its whole response is there.
 const TIMEOUT: Duration = Duration::from_secs(15);
 const MAX_BODY_BYTES: usize = 8 * 1024 * 1024;
@@ -199,7 +201,8 @@ impl Client {
         let (host, prefix) =
             self.url.as_ref().map_or(("signer".to_owned(), ""), |url| (url.authority(), &url.prefix));
         let mut request = Request::builder().method(method).uri(format!("{prefix}{target}"));
-        request = request.header(HOST, host).header(CONTENT_TYPE, "application/json");
+        request =
+            request.header(HOST, host).header(USER_AGENT, AGENT).header(CONTENT_TYPE, "application/json");
         if let Some(token) = &self.token {
             request = request.header(AUTHORIZATION, format!("Bearer {}", **token));
         }

@@ -1,7 +1,6 @@
 """The calls that an application makes to a group."""
 
 import os
-import ssl
 from collections.abc import Callable, Iterator, Sequence
 
 from . import _provisional, _signing
@@ -12,7 +11,7 @@ from ._cancel import send_cancel
 from ._errors import OutcomeUnknown, Refused, Unavailable, Voided
 from ._feeds import Feed, pages
 from ._group import Group
-from ._http import Call, Endpoint
+from ._http import Call, Endpoint, tls_context
 from ._members import OWN_URLS, SAME_ID, Members
 from ._models import (
     Cancellation,
@@ -63,7 +62,7 @@ class Client:
             raise ValueError("urls must be a list with at least one URL")
         if not (timeout > 0 and request_timeout > 0):
             raise ValueError("a timeout must be a positive number of seconds")
-        tls = ssl.create_default_context(cafile=ca_file)
+        tls = tls_context(ca_file)
         endpoints = [Endpoint(url, token and token.strip(), tls) for url in dict.fromkeys(urls)]
         size, quorum = len(group.public_keys), checked_quorum(group, quorum)
         needed = 1 if trust_one_member else members_needed(group, quorum)

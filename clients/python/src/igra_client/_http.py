@@ -1,6 +1,7 @@
 """Sends one request to one URL, and tells a refusal from a failure that another attempt may avoid."""
 
 import json
+import os
 import re
 import socket
 import ssl
@@ -17,6 +18,8 @@ from ._models import Json, T
 
 Query = Mapping[str, str | int | None]
 
+_USER_AGENT = "igra-client-python/0.3.0"
+_TLS_ADVICE = ". The certificate must be valid for this host, and a private CA must be in ca_file"
 _MAX_BODY_BYTES = 64 * 1024 * 1024
 _LONGEST_RETRY_AFTER = 300
 # These have a status from 400 to 499, but say nothing about the call.
@@ -99,7 +102,9 @@ class Endpoint:
         query = urlencode({name: value for name, value in call.query.items() if value is not None})
         target = self._prefix + call.path + (query and f"?{query}")
         body = None if call.body is None else json.dumps(call.body).encode()
-        headers = {"Content-Type": "application/json"} if body else {}
+        headers = {"User-Agent": _USER_AGENT}
+        if body:
+            headers["Content-Type"] = "application/json"
         if self._token:
             headers["Authorization"] = f"Bearer {self._token}"
         if member:
@@ -128,10 +133,21 @@ class Endpoint:
             connection.connect()
         except OSError as error:
             connection.close()
-            advice = ". For a private CA, pass ca_file" if isinstance(error, ssl.SSLCertVerificationError) else ""
+            advice = _TLS_ADVICE if isinstance(error, ssl.SSLCertVerificationError) else ""
             timed_out = isinstance(error, TimeoutError)
             raise Failure(f"could not connect: {error}{advice}", was_sent=False, timed_out=timed_out) from None
         return connection
+
+
+def tls_context(ca_file: str | os.PathLike[str] | None) -> ssl.SSLContext:
+    """Trusts the same CAs in every version of Python: also an intermediate CA, and one without a keyUsage.
+
+    Signatures, host names, dates and the constraints of each CA are verified without the strict mode too.
+    """
+    tls = ssl.create_default_context(cafile=ca_file)
+    tls.verify_flags &= ~ssl.VERIFY_X509_STRICT
+    tls.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
+    return tls
 
 
 def _interrupt(connection: socket.socket) -> None:

@@ -3,7 +3,10 @@
 use std::{env, fmt, path::PathBuf, str::FromStr};
 
 use futures::future::BoxFuture;
-use hyper::Uri;
+use hyper::{
+    Uri,
+    header::{HeaderMap, HeaderValue, USER_AGENT},
+};
 use hyper_util::client::{
     legacy::connect::{HttpConnector, proxy::Tunnel},
     proxy::matcher::{Intercept, Matcher},
@@ -11,7 +14,7 @@ use hyper_util::client::{
 use tokio::net::TcpStream;
 use tower::ServiceExt;
 
-use super::{Cause, Connect, Stream, tls};
+use super::{AGENT, Cause, Connect, Stream, tls};
 
 /// `http://HOST:PORT` or `https://HOST:PORT`. The port is optional, and a path before the routes may follow.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -48,7 +51,8 @@ impl Url {
         let stream = match self.has_tls.then(|| proxy_for(&uri)).transpose()?.flatten() {
             None => TcpStream::connect(address).await?,
             Some(proxy) => {
-                let tunnel = Tunnel::new(proxy.uri().clone(), HttpConnector::new());
+                let headers = HeaderMap::from_iter([(USER_AGENT, HeaderValue::from_static(AGENT))]);
+                let tunnel = Tunnel::new(proxy.uri().clone(), HttpConnector::new()).with_headers(headers);
                 let tunnel = proxy.basic_auth().into_iter().cloned().fold(tunnel, Tunnel::with_auth);
                 let failed = |error| {
                     format!(

@@ -47,6 +47,7 @@ impl Http {
     pub(super) fn new(settings: &VaultSettings) -> Result<Self, VaultError> {
         let client = Client::builder()
             .tls_backend_preconfigured(tls(&settings.ca)?)
+            .user_agent(concat!("igra/", env!("CARGO_PKG_VERSION")))
             .https_only(true)
             .no_proxy()
             .redirect(redirect::Policy::none())
