@@ -17,7 +17,7 @@ python)
     PYTHONPATH=$tools/python python3 -m flit_core.wheel --outdir "$out" "$work"
     ;;
 typescript)
-    cp package.json tsconfig.json "$work"
+    cp package.json prepare.mjs tsconfig.json "$work"
     ln -s "$tools/node_modules" "$work"
     cd "$work"
     npm pack --offline --pack-destination "$out"
