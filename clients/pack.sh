@@ -17,9 +17,12 @@ python)
     PYTHONPATH=$tools/python python3 -m flit_core.wheel --outdir "$out" "$work"
     ;;
 typescript)
-    cp package.json prepare.mjs tsconfig.json "$work"
+    cp package.json tsconfig.json "$work"
     ln -s "$tools/node_modules" "$work"
     cd "$work"
+    node_modules/.bin/tsc
+    # npm would ask users to approve a script that the archive does not need.
+    npm pkg delete scripts
     npm pack --offline --pack-destination "$out"
     ;;
 esac
