@@ -192,7 +192,7 @@ class Exchange:
         wallet, event = self.client.group.address, self.client.event_key(id)
         if not re.fullmatch("[!-~]{1,128}", id):
             raise ValueError("an id must have 1 to 128 visible ASCII characters, without spaces")
-        if not re.fullmatch(wallet.split(":")[0] + ":[a-z0-9]{61,63}", recipient) or recipient == wallet:
+        if recipient == wallet:
             raise ValueError(f"the recipient must be an address on {self.client.group.network}, other than the group's")
         with self._transaction():
             customer = self.balance(name)
@@ -201,6 +201,7 @@ class Exchange:
                 if saved[:3] != terms:
                     raise ValueError(f"the id {id} belongs to a different withdrawal")
                 return str(saved["state"])
+            self.client.group.check_address(recipient)
             if self._row("SELECT 1 FROM ledger WHERE event = ?", event):
                 raise ValueError(f"the group has already paid or voided a request with the id {id}")
             if sompi < to_sompi(MINIMUM_WITHDRAWAL_KAS):
@@ -347,6 +348,7 @@ class Exchange:
             # A refusal is no reason to refund. Another member may have accepted an earlier attempt, and anybody with a
             # copy can send the signed request again. After a cancel, the feed reports either a void or the payment.
             log.warning("cancelling %s: %s", id, refusal)
+            # The id is the one that was just sent, so `is_known` needs no check. It is false for a refused request.
             self.client.cancel(id, f"refused with {refusal.code}")
 
     def follow_final_feed(self, since: int | None, accept_unknown_until: int | None) -> None:

@@ -272,7 +272,8 @@ class ExchangeTest(TestCase):
             ("a b", "alice", RECIPIENT, KAS, "without spaces"),
             ("x", "nobody", RECIPIENT, KAS, "no customer"),
             ("x", "alice", GROUP.address, KAS, "other than the group's"),
-            ("x", "alice", RECIPIENT.upper(), KAS, "must be an address"),
+            ("x", "alice", RECIPIENT.upper(), KAS, "has capitals"),
+            ("x", "alice", RECIPIENT[:-8] + "q" * 8, KAS, "wrong checksum"),
             ("x", "alice", RECIPIENT, -KAS, "smallest"),
             ("x", "alice", RECIPIENT, 2**64, "has only"),
         ]:

@@ -165,10 +165,8 @@ impl Scenario {
     /// Processes are killed when half of a wave has been sent. With a thousand customers, the group must spend deposits.
     async fn withdraw_during_crashes(&mut self) {
         let recipient = self.site.world.recipient().to_owned();
-        let (start, last) = recipient.split_at(recipient.len() - 1);
-        let mistyped = format!("{start}{}", if last == "q" { "p" } else { "q" });
         let mut lines = vec![
-            format!("mistyped,alice,{mistyped},4"),
+            format!("denied,alice,{},4", site::DENIED),
             format!("to-bob,alice,{},3", self.site.address(BOB)),
         ];
         self.site.withdraw(&lines).await;
@@ -193,7 +191,7 @@ impl Scenario {
         self.site.until_balances(&self.balances).await;
         let again = self.site.withdraw(&lines).await;
         let unpaid = Vec::from_iter(again.into_iter().filter(|it| it["state"] != "paid"));
-        assert_eq!(unpaid, [json!({"id": "mistyped", "state": "refunded"})]);
+        assert_eq!(unpaid, [json!({"id": "denied", "state": "refunded"})]);
     }
 
     async fn compare_with_the_node(&mut self) {

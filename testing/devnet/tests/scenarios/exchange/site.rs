@@ -26,6 +26,8 @@ use crate::{
 pub const GUIDE: &str = include_str!("../../../../../docs/guides/accept-deposits.md");
 /// Only `coin` is that of mainnet.
 pub const DEPTHS: Depths = Depths { coin: 100, deposit: 10, settled: 100, final_: 150 };
+/// The one address that the policy forbids.
+pub const DENIED: &str = "kaspasim:ppumuen7l8wthtz45p3ftn58pvrs9xlumvkuu2xet8egzkcklqtesnfjda0kt";
 const DAILY_LIMIT: Sompi = Sompi(1_000_000 * SOMPI_PER_KAS);
 const EXCHANGE_LOG: &str = "exchange.log";
 const FORWARDER_LOG: &str = "forwarder.log";
@@ -62,6 +64,7 @@ impl Site {
         let pay_anyone = |policy: &mut PolicyFile| {
             policy.destinations.allow.clear();
             policy.destinations.anyone = true;
+            policy.destinations.deny.push(DENIED.to_owned());
         };
         world.fleet.change_policy(pay_anyone).unwrap();
         let python = with_python(&world).await;
