@@ -85,7 +85,8 @@ async function call<Answer>(path: string, body?: Request): Promise<Answer> {
 /** The same arguments are paid once, however often they are sent. */
 async function pay(id: string, recipient: string, amountSompi: string, memo: string): Promise<unknown> {
   const { network, group } = await call<{ network: string; group: string }>("/v1/identity");
-  return call("/v1/events", sign({ network, group, source: setting("SOURCE"), id, recipient, amountSompi, memo }));
+  const deadline = process.env.DEADLINE ? Number(process.env.DEADLINE) : null;
+  return call("/v1/events", sign({ network, group, source: setting("SOURCE"), id, recipient, amountSompi, deadline, memo }));
 }
 
 /** Appends each item to the file, and only then saves the cursor. So a crash may repeat a page, but loses none. */

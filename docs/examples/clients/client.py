@@ -77,7 +77,8 @@ def pay(payment: str, recipient: str, sompi: str, memo: str = "") -> Json:
     identity = call("/v1/identity")
     wallet = {"network": identity["network"], "group": identity["group"], "source": os.environ["SOURCE"]}
     request = {**wallet, "id": payment, "recipient": recipient, "amountSompi": sompi, "memo": memo}
-    return call("/v1/events", sign(request))
+    deadline = os.environ.get("DEADLINE")
+    return call("/v1/events", sign({**request, "deadline": int(deadline) if deadline else None}))
 
 
 def follow(file: str, since: int) -> None:

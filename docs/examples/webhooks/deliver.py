@@ -1,4 +1,4 @@
-"""Delivers the final feed as Standard Webhooks. docs/guides/connect-an-application.md#send-webhooks explains it."""
+"""Delivers the final feed as Standard Webhooks. docs/examples/README.md#send-webhooks explains it."""
 
 import argparse
 import base64

@@ -5,7 +5,10 @@ mod guide;
 mod tour;
 mod webhooks;
 
-use std::fs::{self, File};
+use std::{
+    fs::{self, File},
+    time::UNIX_EPOCH,
+};
 
 use igra_config::{ApiSource, Approver, ApproverScheme, Auth, PolicyFile, SourceRule};
 use serde_json::Value;
@@ -14,6 +17,7 @@ use tokio::process::Child;
 use crate::world::{FUNDS, World, commands, scripts};
 
 const GUIDE: &str = include_str!("../../../../docs/guides/connect-an-application.md");
+const TYPESCRIPT: &str = include_str!("../../../../clients/typescript/README.md");
 const ROOT: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../..");
 
 /// Installs the wheel. Returns the start of a shell line after which `python3` finds the package and its dependencies,
@@ -39,7 +43,7 @@ async fn with_typescript(world: &World) -> String {
         format!("mkdir app; {shell} echo '{{}}' > package.json"),
         format!("sh '{ROOT}/clients/pack.sh' typescript '{}' .", tools.display()),
         format!("npm install --ignore-scripts '{}/node_modules/@noble/hashes'", tools.display()),
-        commands(GUIDE, "Install the TypeScript package"),
+        commands(TYPESCRIPT, "Install the TypeScript package"),
     ];
     world.shell(&steps.join("\n")).await;
     shell.to_owned()
@@ -93,6 +97,7 @@ pub fn variables(world: &World, token: &str) -> String {
         ("THRESHOLD", wallet.threshold().needed().to_string()),
         ("PUBLIC_KEYS", Vec::from_iter(wallet.keys().iter().map(ToString::to_string)).join(" ")),
         ("GROUP_ADDRESS", world.fleet.address()),
+        ("DEADLINE", (UNIX_EPOCH.elapsed().unwrap().as_secs() + 86_400).to_string()),
         ("RECIPIENT", world.recipient().to_owned()),
     ];
     String::from_iter(values.map(|(name, value)| format!("export {name}='{value}'; ")))

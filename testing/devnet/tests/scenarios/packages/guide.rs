@@ -8,7 +8,8 @@ use igra_scripts::deposit::{Account, Deposits};
 use igra_tx::{Outpoint, kaspa};
 
 use super::{
-    GUIDE, create_key, logged, start, start_guarded, until_logged, variables, with_python, with_typescript,
+    GUIDE, TYPESCRIPT, create_key, logged, start, start_guarded, until_logged, variables, with_python,
+    with_typescript,
 };
 use crate::world::{Plan, World, commands};
 
@@ -22,7 +23,7 @@ async fn both_languages_pay_once_however_often_they_run() {
     let (python, typescript) = tokio::join!(with_python(&world), with_typescript(&world));
     save_programs(&world);
     let pay = async |language: &str, section: &str, sompi: u64| {
-        let line = format!("{shell} {language} {}", commands(GUIDE, section));
+        let line = format!("{shell} {language} {}", commands(&pages(), section));
         let told = world.shell(&line).await;
         assert_eq!(world.shell(&line).await, told);
         (told.trim().strip_prefix("paid by ").expect(&told).to_owned(), sompi)
@@ -40,6 +41,10 @@ async fn both_languages_pay_once_however_often_they_run() {
     assert_eq!(coins, [paid.1, paid.0]);
     let late = format!("{shell} {python} if python3 cancel.py order-42 2>&1; then exit 1; fi");
     assert!(world.shell(&late).await.contains("Refused: it is too late to cancel"));
+    for _ in 0..2 {
+        let told = world.shell(&late.replace("order-42", "order42")).await;
+        assert!(told.contains("the members do not know order42"), "{told}");
+    }
     world.stop().await;
 }
 
@@ -50,11 +55,11 @@ async fn a_cancelled_payment_becomes_void_and_the_waiting_payer_is_told() {
     let shell = shell + &with_python(&world).await;
     save_programs(&world);
     // The group does not have this much.
-    let _payer = start(&world, &shell, "python3 pay.py order-44 $RECIPIENT 5000", "pay.log");
+    let _payer = start(&world, &shell, "python3 pay.py order-44 $RECIPIENT 5000 $DEADLINE", "pay.log");
     let is_there =
         format!("{shell} python3 -c 'from shop import client; print(client.payment(\"order-44\"))'");
     let has_arrived = async || match world.shell(&is_there).await {
-        told if told.starts_with("Payment") => Ok(()),
+        told if told.contains("is_known=True") => Ok(()),
         told => Err(told),
     };
     world.eventually(has_arrived).await;
@@ -82,7 +87,7 @@ async fn a_deposit_is_announced_undone_and_credited_once_while_a_member_is_kille
         (&python, "Tell customers before a payment or deposit is final", "python.log"),
         (&typescript, "Follow a feed from TypeScript", "typescript.log"),
     ]
-    .map(|(shell, section, log)| start(&world, shell, &commands(GUIDE, section), log));
+    .map(|(shell, section, log)| start(&world, shell, &commands(&pages(), section), log));
     let deposits = format!("{python} {}", commands(GUIDE, "Give each customer a deposit address"));
     let address = world.shell(&deposits).await;
     let funding = world.node.fund(address.trim(), DEPOSIT).await.unwrap();
@@ -131,7 +136,8 @@ async fn until_announced(world: &World, words: &str) {
 
 /// Saves each program under the name that ends the sentence before it, if its language is installed.
 fn save_programs(world: &World) {
-    let parts = Vec::from_iter(GUIDE.split("```"));
+    let pages = pages();
+    let parts = Vec::from_iter(pages.split("```"));
     for pair in parts.windows(2) {
         let (language, code) = pair[1].split_once('\n').unwrap_or_default();
         let folder = match language {
@@ -143,4 +149,8 @@ fn save_programs(world: &World) {
             fs::write(folder.join(pair[0].rsplit('`').nth(1).unwrap()), code).unwrap();
         }
     }
+}
+
+fn pages() -> String {
+    [GUIDE, TYPESCRIPT].concat()
 }

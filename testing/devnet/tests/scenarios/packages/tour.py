@@ -75,7 +75,6 @@ assert failure(lambda: client.replace(PAID, RECIPIENT, AMOUNT))[0] == "Refused"
 assert failure(lambda: client.wait_until_settled(STUCK, timeout=1))[0] == "OutcomeUnknown"
 for _ in range(2):
     client.cancel(STUCK, "a mistake")
-    assert not client.cancel(f"{STUCK}-mistyped", "a mistake").is_known
 cancelled = client.payment(STUCK)
 assert cancelled and cancelled.reason in ("cancelled", "void"), cancelled
 

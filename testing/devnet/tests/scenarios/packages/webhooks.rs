@@ -6,7 +6,7 @@ use igra_ports::free_port;
 use serde_json::{Value, json};
 use tokio::net::TcpStream;
 
-use super::{GUIDE, start, until_logged, variables, with_python};
+use super::{start, until_logged, variables, with_python};
 use crate::world::{AMOUNT, FUNDS, Plan, World, commands};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -20,7 +20,7 @@ async fn every_item_arrives_signed_and_in_order_although_the_receiver_fails_and_
     world.shell(&format!("{shell} python3 -m pip install standardwebhooks")).await;
     let _receiver = start(&world, &shell, &format!("python3 receiver.py {}", address.port()), "received");
     world.eventually(async || TcpStream::connect(address).await.map_err(|error| error.to_string())).await;
-    let deliver = commands(GUIDE, "Send webhooks");
+    let deliver = commands(include_str!("../../../../../docs/examples/README.md"), "Send webhooks");
     let mut sender = start(&world, &shell, &deliver, "sender.log");
     until_logged(&world, "received", "\"status\": 204").await;
     world.pay("one", 0).await;
