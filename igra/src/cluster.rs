@@ -106,7 +106,7 @@ impl ClusterFlags {
     }
 
     async fn client(&self) -> Result<Client> {
-        let config = match &self.context {
+        let mut config = match &self.context {
             None => Config::infer().await.context("could not find a cluster to connect to")?,
             Some(context) => {
                 let options =
@@ -114,6 +114,7 @@ impl ClusterFlags {
                 Config::from_kubeconfig(&options).await?
             }
         };
+        config.headers.push(("user-agent".parse()?, crate::web::USER_AGENT.parse()?));
         Ok(Client::try_from(config)?)
     }
 }

@@ -176,6 +176,9 @@ async fn connect() -> anyhow::Result<Client> {
     config.connect_timeout = Some(Duration::from_secs(10));
     // A watch ends sooner. Without a limit, a list over a dead connection would wait for ever.
     config.read_timeout = Some(Duration::from_secs(300));
+    // Kubernetes takes the default field manager from this name, so it must differ from `FIELD_MANAGER`.
+    let agent = concat!("igra/", env!("CARGO_PKG_VERSION"));
+    config.headers.push(("user-agent".parse()?, agent.parse()?));
     Client::try_from(config).context("could not create a Kubernetes client")
 }
 

@@ -27,3 +27,4 @@ eslint --max-warnings 0 --config testing/scripts/eslint.config.mjs clients docs 
 tsc --project clients/typescript
 tsc --strict --noEmit --module nodenext --types node --skipLibCheck docs/examples/clients/*.mts $scenarios/*.mts
 npm test --offline --prefix clients/typescript
+sh "$root/clients/test-install.sh" "$tools"

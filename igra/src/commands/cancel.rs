@@ -58,11 +58,11 @@ impl Cancel {
         let key = self.which.key(group.wallet.network, signers).await?;
         let payment = Payment::ask(key, self.which.source.clone(), signers).await;
         let (id, sources) = (&self.which.payment, known_sources(signers).await?);
-        if payment.events().next().is_none() {
+        if !payment.is_known() {
             // A void invites a new id, although it says nothing about the same id under another source.
             for source in sources.iter().filter(|_| self.which.source.is_some()) {
                 let other = Payment::ask(event_key(group.wallet.network, source, id), None, signers).await;
-                if other.events().any(|event| event.state != SessionState::Void) {
+                if other.events().any(|event| event.is_known() && event.state != SessionState::Void) {
                     progress.warn(format!(
                         "the source {source} has the id {id}, and this cancel does not affect that \
                          request. See igra why {id} --source \
@@ -73,7 +73,8 @@ impl Cancel {
             progress.warn(
                 "none of the responding members knows this payment, so a wrong id or source would go unnoticed",
             );
-            confirm::ask("Cancel this payment permanently?", self.yes)?;
+            let is_repeated = payment.events().next().is_some();
+            confirm::ask("Cancel this payment permanently?", self.yes || is_repeated)?;
         }
         ensure_unpaid(&payment)?;
         // A member that does not know the event must not take it later.

@@ -171,6 +171,11 @@ impl Payment {
         self.events().any(|event| event.state == SessionState::Void)
     }
 
+    /// Whether a member has had the request, and not only a cancel or a void for its id.
+    pub fn is_known(&self) -> bool {
+        self.events().any(EventAnswer::is_known)
+    }
+
     /// The views of the members that know it.
     pub fn events(&self) -> impl Iterator<Item = &EventAnswer> {
         self.answers.iter().filter_map(|(_, answer)| answer.as_ref().ok()?.as_ref())
@@ -199,6 +204,11 @@ impl Payment {
             };
             println!("\n{member}: {}", visible(&text));
         }
+        if !self.is_known() {
+            println!(
+                "\nNo responding member has had this request. Check the id before you refund or pay again."
+            );
+        }
         match &self.replacement {
             Some(replacement) => println!("\n{}", replacement.advice()),
             None if self.is_void() => println!("\n{REPLACE}. A bridge message cannot be replaced."),
@@ -213,7 +223,7 @@ impl Payment {
         };
         json!({
             "event": self.key, "source": self.source, "members": Vec::from_iter(self.answers.iter().map(answer)),
-            "replacement": self.replacement.as_ref().map(Replacement::as_json),
+            "replacement": self.replacement.as_ref().map(Replacement::as_json), "known": self.is_known(),
         })
     }
 }

@@ -63,6 +63,10 @@ pub struct CommandReceipt {
     pub member: String,
     /// The name under which the command is recorded.
     pub by: String,
+    /// For a cancel: whether this member has had a request with the id. If not, the id may be mistyped.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[new(default)]
+    pub known: Option<bool>,
 }
 
 /// The body of `POST /v1/policy/confirm`.

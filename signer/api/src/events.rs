@@ -84,6 +84,9 @@ pub struct EventAnswer {
     #[serde(rename = "final")]
     #[schemars(with = "bool")]
     pub is_final: Option<bool>,
+    /// False if this member has only a cancel or a void for the id, and no request. The id may then be mistyped.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub known: Option<bool>,
     pub source: Option<SourceName>,
     /// The id that the client gave the request. Null for a bridge message, or if this member never received the request.
     pub id: Option<String>,
@@ -203,10 +206,11 @@ impl EventAnswer {
                 detail: detail.unwrap_or_default(),
             }
         };
-        Self {
+        let answer = Self {
             event: view.event,
             state: view.state,
             is_final: Some(is_final(view.state)),
+            known: None,
             source: view.source,
             id: view.id,
             amount_sompi: view.amount.map(Amount),
@@ -237,7 +241,15 @@ impl EventAnswer {
             depth: view.depth,
             explanation: None,
             refill: None,
-        }
+        };
+        Self { known: Some(answer.is_known()), ..answer }
+    }
+
+    /// The value of `known`, also for an older member that omits it in `GET /v1/events/{key}`.
+    pub fn is_known(&self) -> bool {
+        let is_paid = self.kind.as_ref().is_some_and(|kind| *kind == ProposalKind::Pay);
+        let has_request = self.source.is_some() || self.amount_sompi.is_some() || self.payload_hash.is_some();
+        self.known.unwrap_or(is_paid || has_request)
     }
 
     /// Adds the explanation.

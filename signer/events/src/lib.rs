@@ -17,6 +17,7 @@ pub mod layerzero;
 pub mod list;
 mod old_names;
 mod proven;
+mod quote;
 mod request;
 pub mod rpc;
 mod submission;

@@ -28,7 +28,10 @@ pub use self::{
     units::check_title,
 };
 use self::{head::Head, overview::Overview, reader::Reader};
-use crate::Request;
+use crate::{
+    Request,
+    quote::{quoted, shortened},
+};
 
 /// The most lines of a file. A spreadsheet has as many rows.
 pub const MAX_LINES: usize = 1 << 20;
@@ -247,14 +250,4 @@ fn refuse_repeated_ids(lines: &mut [Line]) {
     for (at, problem) in Vec::from_iter(repeats) {
         lines[at].request = Err(problem);
     }
-}
-
-/// A text of the file for a message: short, and without side effects.
-fn quoted(text: &str) -> String {
-    format!("\"{}\"", shortened(text, 100))
-}
-
-fn shortened(text: &str, letters: usize) -> String {
-    let start: String = text.chars().take(letters).collect();
-    format!("{}{}", text::visible(&start), if start.len() < text.len() { "…" } else { "" })
 }

@@ -1,18 +1,15 @@
 //! Reads an address as people copy it, and says what is wrong with one.
 
-use igra_config::text::{is_invisible, visible};
+use igra_config::text::is_invisible;
 use igra_group::Network;
 use igra_tx::{AddressError, Script};
 
 use super::limits::RECIPIENT_BYTES;
+use crate::quote::quoted;
 
 /// The address in the form that a request needs. Its checksum makes it safe to forgive capitals and invisible blanks.
 pub fn address(text: &str, network: Network) -> Result<String, String> {
-    let is_blank = |letter: char| {
-        letter.is_whitespace() || is_invisible(letter) || matches!(letter, '\u{200c}' | '\u{200d}')
-    };
-    let mut plain = text.replace(is_blank, "");
-    plain.make_ascii_lowercase();
+    let plain = plain(text);
     let checked = |text: &str| (text.len() <= RECIPIENT_BYTES).then(|| Script::of_address(network, text));
     let is_valid = |text: &str| matches!(checked(text), Some(Ok(_)));
     let is_before = |mark: char| plain.split_once(mark).is_some_and(|(start, _)| is_valid(start));
@@ -50,7 +47,13 @@ pub(super) fn why_refused(text: &str, network: Network) -> String {
     }
 }
 
-pub(crate) fn quoted(text: &str) -> String {
-    let start: String = text.chars().take(100).collect();
-    format!("\"{}{}\"", visible(&start), if start.len() < text.len() { "…" } else { "" })
+/// Without blanks and capitals.
+pub(crate) fn plain(text: &str) -> String {
+    let is_blank = |letter: char| {
+        letter.is_whitespace() || is_invisible(letter) || matches!(letter, '\u{200c}' | '\u{200d}')
+    };
+    match text.bytes().all(|byte| byte.is_ascii_graphic()) {
+        true => text.to_ascii_lowercase(),
+        false => text.replace(is_blank, "").to_ascii_lowercase(),
+    }
 }

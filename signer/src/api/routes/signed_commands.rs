@@ -17,6 +17,7 @@ use igra_tx::EventKey;
 use super::{
     admin_commands::{nothing_to_do, refuse_if_moved, with_caller},
     challenges::Challenges,
+    events::explained,
     history::read,
 };
 use crate::{
@@ -54,6 +55,7 @@ pub(crate) async fn execute(
     let api = api.with_priority(Priority::Order);
     let is_administrator = api.handle.group().await?.administrators.contains(&person.public_key);
     let name = Some(person.name.as_str());
+    let mut receipt = CommandReceipt::new(api.identity.member.clone(), person.name.clone());
     match signed.command {
         Command::Cancel { event, reason, request } => {
             if !is_administrator && !is_requester(&api, &person, event, request).await? {
@@ -63,18 +65,19 @@ pub(crate) async fn execute(
             tracing::warn!(%event, by, "a signed command cancels a request");
             let obeyed = api.handle.order(Input::Forbid { event, by }).await?;
             refuse_if_moved(&api).await?;
-            obeyed
+            receipt.known = explained(&api, event).await.ok().map(|answer| answer.is_known());
+            obeyed.map_err(|why| nothing_to_do(&why).with("known", receipt.known))?;
         }
         Command::Resume { .. } if !is_administrator => return Err(not_an_administrator(&person, "")),
         Command::Resume { halt, reason } => {
             api.handle
                 .order(Input::ClearHalt { reason: with_caller(name, &reason)?, read: Some(halt) })
                 .await?
+                .map_err(|why| nothing_to_do(&why))?;
         }
         _ => return Err(ApiError::malformed("unknown command").with("field", "command")),
     }
-    .map_err(|why| nothing_to_do(&why))?;
-    Ok(Json(CommandReceipt::new(api.identity.member.clone(), person.name)))
+    Ok(Json(receipt))
 }
 
 /// The approver who has signed the command.

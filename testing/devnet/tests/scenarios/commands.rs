@@ -90,14 +90,17 @@ async fn a_requester_replaces_its_own_request_while_a_member_is_down_and_a_colle
 
     crate::lists::pay(&world, "@ 2 --replaces held --access .").await.unwrap();
 
-    world.until("held", 0, |view| view["state"] == "void").await;
+    assert_eq!(world.until("held", 0, |view| view["state"] == "void").await["known"], true);
     // No member has accepted these. The administrator does not need to know an id.
     for (key, id, named) in [(ADMINISTRATOR, "unsent", ""), (COLLEAGUE, "refused", "refused")] {
         for member in [0, 1] {
             let response = send(&world, member, &sign(&world, member, key, cancel(id, named)).await).await;
             assert_eq!(response["by"], name(key), "{response}");
+            assert_eq!(response["known"], false, "{response}");
         }
-        world.until(id, 0, |view| view["state"] == "void").await;
+        assert_eq!(world.until(id, 0, |view| view["state"] == "void").await["known"], false);
+        let again = send(&world, 0, &sign(&world, 0, key, cancel(id, named)).await).await;
+        assert_eq!(again["details"]["known"], false, "{again}");
     }
     assert_eq!(world.coins_of_recipient().await.len(), 1);
     world.stop().await;

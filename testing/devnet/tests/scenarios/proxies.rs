@@ -61,6 +61,7 @@ async fn every_command_works_through_one_load_balancer() {
     let cancel = "igra cancel later --source devnet --reason mistake --yes --sign-with shop.pem";
     let told = behind.refused(&format!("{cancel} {alone} --member alpha")).await;
     assert!(told.contains("the cancel is not binding") && told.contains("beta, gamma"), "{told}");
+    assert!(told.contains("No responding member has had this request"), "{told}");
     // The requester's signature is enough, and every member gets the command.
     behind
         .run(&format!("igra cancel later --source devnet --reason mistake --yes --sign-with shop.pem {all}"))

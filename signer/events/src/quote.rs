@@ -1,0 +1,12 @@
+//! Puts a user's text into a message: short, and without side effects in a terminal.
+
+use igra_config::text;
+
+pub(crate) fn quoted(text: &str) -> String {
+    format!("\"{}\"", shortened(text, 100))
+}
+
+pub(crate) fn shortened(text: &str, letters: usize) -> String {
+    let start: String = text.chars().take(letters).collect();
+    format!("{}{}", text::visible(&start), if start.len() < text.len() { "…" } else { "" })
+}
