@@ -48,9 +48,13 @@ class PaymentTest(GroupTest):
                 self.client().replace("rent", GROUP.address, 1)
             self.assertEqual(raised.exception.code, code)
         self.beta.on(LOOKUP, view("void", "void"))
+        client = self.client([*self.urls[:2], self.down])
 
-        for _ in range(2):
-            self.client([*self.urls[:2], self.down]).replace("rent", GROUP.address, 1)
+        with self.assertRaisesRegex(Refused, "too few members have had a request rent"):
+            client.replace("rent", GROUP.address, 1)
+        client.replace("rent", GROUP.address, 1, allow_unknown=True)
+        self.everywhere(LOOKUP, {**view("void", "void"), "source": "shop"})
+        client.replace("rent", GROUP.address, 1)
 
         self.assertEqual([it["id"] for member in self.members for it in member.got(PAY)], ["rent-replaced"] * 2)
 
@@ -60,7 +64,7 @@ class PaymentTest(GroupTest):
         self.everywhere(f"{PAY}/{event}", {**view("void", "void"), "event": event})
 
         with self.assertRaisesRegex(Refused, "^rent may still be paid"):
-            self.client().replace("rent-replaced", GROUP.address, 1)
+            self.client().replace("rent-replaced", GROUP.address, 1, allow_unknown=True)
 
     def test_a_member_that_hangs_is_left_for_the_next(self) -> None:
         self.beta.on(PAY, view("verified"))

@@ -170,8 +170,9 @@ export class Client {
    * Like `pay`, in place of the void request `payment.id`. It sends `replacementId(payment.id)`, so it pays only once.
    *
    * Throws Refused with the code `already_paid` or `not_void`, unless enough members show the request as void.
+   * An id that they never knew may be mistyped, so it gets the code `not_known` unless you pass `allowUnknown`.
    */
-  async replace(payment: PaymentRequest, options: CallOptions = {}): Promise<Receipt> {
+  async replace(payment: PaymentRequest, options: CallOptions & { allowUnknown?: boolean } = {}): Promise<Receipt> {
     for (const id of [payment.id, ...replacedIds(payment.id)]) {
       const [old, event] = [await this.payment(id, options), this.eventKey(id)];
       if (old?.isPaid) {
@@ -180,6 +181,10 @@ export class Client {
       }
       if (old ? old.state !== "void" : id === payment.id) {
         throw new Refused(`${id} may still be paid: cancel it, and wait until it is final`, "not_void", { event });
+      }
+      if (id === payment.id && !old?.isKnown && !options.allowUnknown) {
+        const message = `too few members have had a request ${id}: if that is the id you sent, pass allowUnknown`;
+        throw new Refused(message, "not_known", { event });
       }
     }
     return this.pay({ ...payment, id: replacementId(payment.id) }, options);

@@ -47,7 +47,9 @@ test("a request is replaced only once enough members show it as void", async (t)
   }
   beta.on(LOOKUP, view("void", "void"));
 
-  await client(urls.with(2, down)).replace(RENT);
+  await assert.rejects(client(urls.with(2, down)).replace(RENT), { name: "Refused", code: "not_known" });
+  await client(urls.with(2, down)).replace(RENT, { allowUnknown: true });
+  everywhere(LOOKUP, { ...view("void", "void"), source: "shop" });
   await client(urls.with(2, down)).replace(RENT);
 
   const ids = members.flatMap((member) => member.got(PAY)).map((it) => it.id);
@@ -58,7 +60,7 @@ test("a void replacement is not replaced while its original is open", async (t) 
   const { client, everywhere } = await startGroup(t);
   const event = client().eventKey("rent-replaced");
   everywhere(LOOKUP, view("held"));
-  everywhere(`${PAY}/${event}`, { ...view("void", "void"), event });
+  everywhere(`${PAY}/${event}`, { ...view("void", "void"), event, source: "shop" });
 
   await assert.rejects(client().replace({ ...RENT, id: "rent-replaced" }), { message: /^rent may still be paid/ });
 });

@@ -146,11 +146,19 @@ class Client:
         return Cancellation(self.event_key(id), bool(payment and payment.is_known))
 
     def replace(
-        self, id: str, recipient: str, amount_sompi: int, *, memo: str = "", deadline: int | None = None
+        self,
+        id: str,
+        recipient: str,
+        amount_sompi: int,
+        *,
+        memo: str = "",
+        deadline: int | None = None,
+        allow_unknown: bool = False,
     ) -> Receipt:
         """Like `pay`, in place of the void request `id`. It sends `replacement_id(id)`, so it pays only once.
 
         Raises Refused with the code `already_paid` or `not_void`, unless enough members show the request as void.
+        An id that they never knew may be mistyped, so it gets the code `not_known` unless you pass `allow_unknown`.
         """
         for replaced in [id, *_signing.replaced_ids(id)]:
             old, details = self.payment(replaced), {"event": self.event_key(replaced)}
@@ -160,6 +168,9 @@ class Client:
             if old.state != "void" if old else replaced == id:
                 message = f"{replaced} may still be paid: cancel it, and wait until it is final"
                 raise Refused(message, "not_void", details)
+            if old and replaced == id and not (old.is_known or allow_unknown):
+                message = f"too few members have had a request {id}: if that is the id you sent, pass allow_unknown"
+                raise Refused(message, "not_known", details)
         return self.pay(_signing.replacement_id(id), recipient, amount_sompi, memo=memo, deadline=deadline)
 
     def feed(
