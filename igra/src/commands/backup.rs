@@ -161,7 +161,7 @@ impl BackUp {
             );
         }
         let before = earlier.as_ref().map(|it| &it.about);
-        if let Some(before) = before.filter(|_| self.every.is_some()) {
+        if let Some(before) = before {
             let deliveries = signers.iter_mut().zip(&views);
             join_all(deliveries.map(|(signer, view)| deliver(&before.stops, signer, view, progress))).await;
         }

@@ -10,7 +10,7 @@ use serde_json::json;
 use tokio::{
     io::{AsyncBufReadExt, BufReader},
     process::{Child, ChildStderr, Command},
-    time::{sleep, timeout},
+    time::{Instant, sleep, timeout},
 };
 
 const SAVED: &str = "new audit log entries";
@@ -29,14 +29,15 @@ async fn old_backups_give_way_to_new_ones_but_not_to_restarts_or_to_members_with
         let restarted = back_up_until(fleet, "1h", &[SAVED]).await?;
         let repeated = back_up_until(fleet, "1s", &[SAVED, SAVED]).await?;
         let before_loss = a_cancel_and_a_freeze_are_saved_at_once(fleet).await?;
-        for signer in &mut fleet.signers {
-            signer.kill().await?;
-            fs::remove_dir_all(&signer.data_dir)?;
-            fs::create_dir(&signer.data_dir)?;
-        }
-        fleet.start_signers()?;
+        lose_all_databases(fleet).await?;
         let after_loss =
             back_up_until(fleet, "1s", &[DELIVERED, "left unchanged for `igra recover`"]).await?;
+        lose_all_databases(fleet).await?;
+        let began = Instant::now();
+        // A CronJob makes single runs, which fail until the members respond.
+        while let Err(error) = Job::start(fleet, None)?.until(DELIVERED).await {
+            ensure!(began.elapsed() < Duration::from_secs(60), error);
+        }
         Ok([first, restarted, repeated, before_loss, after_loss])
     };
 
@@ -46,6 +47,16 @@ async fn old_backups_give_way_to_new_ones_but_not_to_restarts_or_to_members_with
     assert_eq!((first, restarted), (vec![1], vec![1, 2]));
     assert!(repeated[0] >= 3, "{repeated:?}");
     assert_eq!(after_loss, before_loss);
+}
+
+async fn lose_all_databases(fleet: &mut Fleet) -> Result<()> {
+    for signer in &mut fleet.signers {
+        signer.kill().await?;
+        fs::remove_dir_all(&signer.data_dir)?;
+        fs::create_dir(&signer.data_dir)?;
+    }
+    fleet.start_signers()?;
+    Ok(())
 }
 
 async fn name_a_guardian(fleet: &Fleet) -> Result<()> {
@@ -72,7 +83,7 @@ async fn name_a_guardian(fleet: &Fleet) -> Result<()> {
 }
 
 async fn a_cancel_and_a_freeze_are_saved_at_once(fleet: &Fleet) -> Result<Vec<u32>> {
-    let mut job = Job::start(fleet, "1h")?;
+    let mut job = Job::start(fleet, Some("1h"))?;
     job.until(SAVED).await?;
     fleet.signers[2].command(&["forbid", "--reason", "mistake", &"ab".repeat(32)]).await?;
     job.until("1 request that was cancelled").await?;
@@ -113,7 +124,7 @@ fn write_manifests(fleet: &Fleet) -> Result<()> {
 
 /// Kills the command when it has logged these texts, and returns the numbers of the backups.
 async fn back_up_until(fleet: &Fleet, every: &str, texts: &[&str]) -> Result<Vec<u32>> {
-    let mut job = Job::start(fleet, every)?;
+    let mut job = Job::start(fleet, Some(every))?;
     for text in texts {
         job.until(text).await?;
     }
@@ -127,10 +138,11 @@ struct Job {
 }
 
 impl Job {
-    fn start(fleet: &Fleet, every: &str) -> Result<Self> {
+    fn start(fleet: &Fleet, every: Option<&str>) -> Result<Self> {
         let mut igra = Command::new(signer_binary(None)?.with_file_name("igra"));
         igra.args("backup --config SignerGroup --policy GroupPolicy --to saved --keep 1".split(' '));
-        igra.args(["--access", ".", "--member-cert", "tls.crt", "--every", every]);
+        igra.args(["--access", ".", "--member-cert", "tls.crt"])
+            .args(every.map(|every| format!("--every={every}")));
         for signer in &fleet.signers {
             // The certificate lacks this name, as it may lack a pod's.
             let url = format!("--url={}={}", signer.name, signer.api.url());
