@@ -24,7 +24,7 @@ pub use self::{
     address::{address, is_in as has_address},
     amount::{Amount, DecimalMark},
     columns::{Choice, Columns},
-    head::{id_and_amount, is_payment},
+    head::{id_and_amount, is_amount_name, is_payment},
     units::check_title,
 };
 use self::{head::Head, overview::Overview, reader::Reader};
@@ -211,7 +211,7 @@ pub fn read_chosen(
     }
     reader.refuse_doubtful(&mut lines);
     let amount_name = head.name(columns.amount);
-    notes.extend(footer::take(&below, &mut lines, (columns, amount_name), options.decimal_mark));
+    notes.extend(footer::take(&below, &mut lines, columns, units::says_kas(amount_name)));
     refuse_repeated_ids(&mut lines);
     let refused_titles = head.titles().filter_map(|row| {
         Some(Line { number: row.number, request: Err(check_title(&row.joined(" "), amount_name).err()?) })

@@ -13,12 +13,20 @@ pub fn is_in(text: &str) -> bool {
     text.split(|letter: char| !letter.is_ascii_alphanumeric()).any(is_payload)
 }
 
-/// Whether a whole field is an address of any network. A mistyped one counts, so that it hides no second candidate.
+/// Whether a field begins with an address of any network.
 pub(super) fn is_like(field: &str) -> bool {
-    let has_form = |(prefix, payload): (&str, &str)| {
-        is_among(prefix, "kaspa kaspatest kaspasim kaspadev")
-            && payload.bytes().all(|byte| byte.is_ascii_alphanumeric())
-            && is_in(payload)
+    leading(field).is_some()
+}
+
+/// Enough of the address at the start of a field to tell it from others. One that is mistyped or lacks its prefix counts
+/// too, so that no mistake hides a second candidate.
+pub(super) fn leading(field: &str) -> Option<String> {
+    let joined = (field.len() > LONG_WORD).then(|| plain(field))?;
+    let payload = match joined.split_once(':') {
+        Some((prefix, payload)) if is_among(prefix, "kaspa kaspatest kaspasim kaspadev") => payload,
+        _ => field,
     };
-    field.len() > LONG_WORD && field.contains(':') && plain(field).split_once(':').is_some_and(has_form)
+    let start = payload.get(..LONG_WORD)?.to_ascii_lowercase();
+    let mistakes = start.matches(['1', 'b', 'i', 'o']).count();
+    (is_in(&start) && mistakes < 3).then_some(start)
 }

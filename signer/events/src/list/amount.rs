@@ -5,7 +5,7 @@ use std::str::FromStr;
 use igra_config::text::is_invisible;
 use igra_group::Sompi;
 
-use super::quoted;
+use super::{quoted, units::is_other_unit};
 
 /// The decimals of a sompi.
 const DECIMALS: i64 = 8;
@@ -119,9 +119,12 @@ fn digits(number: &str, mark: DecimalMark) -> Option<(String, i64)> {
     is_digits(&digits).then_some((digits, i64::from(exponent) - decimals.len() as i64))
 }
 
-/// Whether a field is one number, perhaps with a sign or with any unit.
+/// Whether a field is one number, perhaps with a sign or a unit. "inv-7" is none.
 pub(super) fn is_number(field: &str) -> bool {
-    is_bare_number(field.trim_matches(|letter: char| !letter.is_ascii_digit()))
+    let Some(start) = field.find(|letter: char| letter.is_ascii_digit()) else { return false };
+    let unit = without_unit(&field[..start]).trim_matches(|letter: char| !letter.is_alphabetic());
+    (unit.is_empty() || is_other_unit(unit))
+        && is_bare_number(field[start..].trim_end_matches(|letter: char| !letter.is_ascii_digit()))
 }
 
 /// Whether a field is a number that has at most the unit KAS.

@@ -5,7 +5,7 @@
 //! "No." and "reference" are not ids, because the next list may have the same ones.
 //! Beside a column "KAS", the column "amount" may have dollars, so they have one rank.
 
-use super::words::is_among;
+use super::words::{self, is_among};
 
 pub(super) const ID: &[&str] = &["id", "paymentid payoutid invoiceid invoice invoiceno invoicenumber"];
 
@@ -21,14 +21,23 @@ pub(super) const AMOUNT: &[&str] = &[
     "amount amountkas amountinkas kasamount kas",
     "value valuekas payout payoutkas payoutamount payoutamountkas paymentamount paymentamountkas amt reward rewardkas \
      quantity qty sum sumkas total totalkas betrag betragkas montant importe monto valor",
-    "balancekas",
 ];
 
 pub(super) const MEMO: &[&str] = &["memo", "note notes description comment message purpose"];
 
-/// A column with one of these words has neither the amounts to pay nor their currency.
-pub(super) const NO_PAYMENT: &str =
-    "fee fees txfee gebühr gebühren frais comisión taxa комиссия 手续费 手数料 수수료 price rate";
+const FEES: &str = "fee fees txfee gas gebühr gebühren frais comisión taxa комиссия 手续费 手数料 수수료";
+/// Figures that accompany an amount.
+const REFERENCES: &str = "price rate kurs balance";
+/// With these, a name is about the amount after all, as "Net after fees" and "Balance due" are.
+const RESULTS: &str = "net after less minus plus excl incl due payable pay";
+
+pub(super) fn is_fee(name: &str) -> bool {
+    words::has(name, FEES) && !words::has(name, RESULTS)
+}
+
+pub(super) fn is_reference(name: &str) -> bool {
+    words::has(name, REFERENCES) && !words::has(name, RESULTS)
+}
 
 /// The lower it is, the more surely a column with this name has the amounts to pay.
 pub(super) fn amount_rank(name: &str) -> Option<usize> {

@@ -2,8 +2,8 @@
 
 use super::{
     ListError, address, amount,
-    column_names::{ADDRESS, ID, MEMO, NO_PAYMENT, amount_rank, places, plain},
-    head::Head,
+    column_names::{ADDRESS, ID, MEMO, amount_rank, is_fee, places, plain},
+    head::{Head, is_amount_name},
     quoted,
     table::{Row, column_letters},
     units::{has_other_unit, says_kas},
@@ -87,8 +87,8 @@ impl Columns {
     pub(super) fn check_one_address(&self, head: &Head<'_>, row: &Row<'_>) -> Result<(), ListError> {
         let is_other = |(at, field): &(usize, &str)| {
             *at != self.address
-                && address::is_like(field)
-                && address::plain(field) != address::plain(row.field(self.address))
+                && address::leading(field)
+                    .is_some_and(|other| Some(other) != address::leading(row.field(self.address)))
         };
         // Without an address of its own, the row is shifted or incomplete, and gets an error anyway.
         let other =
@@ -126,7 +126,11 @@ fn address_column(head: &Head<'_>) -> Result<usize, ListError> {
     let any = (0..head.names.len()).filter(|at| has_address(*at) && !taken.contains(&Some(*at)));
     let mut all =
         by_name(head, ADDRESS, has_address).into_iter().chain(any).chain(by_name(head, ADDRESS, |_| true));
-    all.next().ok_or(ListError::MissingColumn("address"))
+    let found = all.next().ok_or(ListError::MissingColumn("address"))?;
+    // If the recipients' addresses are missing, the only ones left may be somebody else's.
+    let named = by_name(head, ADDRESS, |_| true).first().copied();
+    let rival = named.filter(|_| words::has(head.name(found), "from sender source refund deposit old"));
+    rival.map_or(Ok(found), |rival| Err(two(head, "address", [found, rival])))
 }
 
 fn amount_column(head: &Head<'_>, address: usize) -> Result<usize, ListError> {
@@ -134,12 +138,12 @@ fn amount_column(head: &Head<'_>, address: usize) -> Result<usize, ListError> {
     if named.len() > MAX_CANDIDATES {
         return Err(two(head, "amount", [named[0], named[1]]));
     }
-    let is_numeric = |at: &usize| head.payments().any(|row| amount::is_number(row.field(*at)));
+    // If the column "amount" has no numbers, it is wrong, and no other column may take its place.
+    let is_numeric = |at: &usize| {
+        amount_rank(head.name(*at)) == Some(0) || head.payments().any(|row| amount::is_number(row.field(*at)))
+    };
     let numeric = Vec::from_iter(named.iter().copied().filter(is_numeric));
-    let is_known = |at: &&usize| amount_rank(head.name(**at)).is_some();
-    // If no field has a number, each line gets an error.
-    let found =
-        numeric.iter().find(|at| is_known(at) || says_kas(head.name(**at))).or(named.iter().find(is_known));
+    let found = numeric.iter().find(|at| is_amount_name(head.name(**at)));
     let Some(&found) = found else {
         let first = head.payments().next();
         let has_number = |at: &usize| first.as_ref().is_some_and(|row| amount::is_number(row.field(*at)));
@@ -153,15 +157,19 @@ fn amount_column(head: &Head<'_>, address: usize) -> Result<usize, ListError> {
 
 /// The columns that may have the amounts, by their headers alone.
 fn amount_names(head: &Head<'_>, address: usize) -> Vec<usize> {
-    let names =
-        || head.names.iter().enumerate().filter(|(at, name)| *at != address && !words::has(name, NO_PAYMENT));
+    let names = || head.names.iter().enumerate().filter(|(at, name)| *at != address && !is_fee(name));
     let best = names().filter_map(|(_, name)| amount_rank(name)).min();
     let best_says_kas = names().any(|(_, name)| amount_rank(name) == best && says_kas(name));
+    let is_vague = best > Some(0) && !best_says_kas;
+    let is_about_money = |name: &str| {
+        let has_known_word = words::of(name).iter().any(|word| amount_rank(word).is_some());
+        says_kas(name) || words::has(name, "amount") || (has_known_word && has_other_unit(name))
+    };
     let is_candidate = |name: &str| match amount_rank(name) {
         // Beside "Total (KAS)", the column "Amount" may have dollars.
         rank @ Some(_) => rank == best || (says_kas(name) && !best_says_kas),
-        // Beside "Amount due", the column "Quantity" may have hours.
-        None => says_kas(name) || (words::has(name, "amount") && best != Some(0) && !best_says_kas),
+        // Beside "Amount due" or "Price (KAS)", the column "Quantity" may have hours.
+        None => is_amount_name(name) || (is_vague && is_about_money(name)),
     };
     names().filter(|(_, name)| is_candidate(name)).map(|(at, _)| at).collect()
 }

@@ -3,24 +3,19 @@
 use igra_group::Sompi;
 
 use super::{
-    Amount, Columns, DecimalMark, Line, amount, check_title, column_names::NO_PAYMENT, quoted, table::Row,
-    words,
+    Amount, Columns, DecimalMark, Line, amount, column_names::is_fee, quoted, table::Row, units, words,
 };
 
 /// The label of a total has one of these words.
 const TOTALS: &str = "total totals totale totales totaal totalt subtotal grand grandtotal sum suma summa summe somme soma \
-    gesamt gesamtsumme gesamtbetrag gesamtergebnis ergebnis razem toplam итог итого всего 合计 合計 总计 汇总 集計 합계";
+    gesamt gesamtsumme gesamtbetrag gesamtergebnis ergebnis razem celkem összesen yhteensä toplam \
+    jumlah tổng итог итого всего 合计 合計 总计 汇总 集計 합계";
 /// The label of the number of payments has one of these words.
 const COUNTS: &str = "count rows lines records entries items payments payouts recipients transfers transactions \
     withdrawals anzahl zahlungen pagos paiements";
 
 /// Removes the lines of the footer, and returns a note about each. `rows` are those of the last `lines`.
-pub(super) fn take(
-    rows: &[Row<'_>],
-    lines: &mut Vec<Line>,
-    (columns, amount_name): (Columns, &str),
-    mark: Option<DecimalMark>,
-) -> Vec<String> {
+pub(super) fn take(rows: &[Row<'_>], lines: &mut Vec<Line>, columns: Columns, says_kas: bool) -> Vec<String> {
     let (count, mut notes) = (lines.len() - rows.len(), Vec::new());
     if count == 0 || rows.is_empty() {
         return notes;
@@ -29,10 +24,11 @@ pub(super) fn take(
     let amounts = lines.iter().map(|line| Some(line.request.as_ref().ok()?.amount));
     let sum = amounts.collect::<Option<Vec<_>>>().and_then(Sompi::checked_sum);
     let last_id = lines[count - 1].request.as_ref().map(|request| request.id.clone()).unwrap_or_default();
-    let footer = Footer { columns, mark, count, sum, last_id };
+    let footer = Footer { columns, count, sum, last_id };
     for (row, line) in rows.iter().zip(below) {
         let text = row.joined(" ");
-        match check_title(&text, amount_name).and_then(|()| footer.meaning(row)) {
+        let unit = if says_kas { Ok(()) } else { units::check_text(&text) };
+        match unit.and_then(|()| footer.meaning(row)) {
             Ok(Meaning::Total) => notes.push(format!(
                 "line {} is the total of the other lines, and is not paid: {}",
                 line.number,
@@ -51,7 +47,6 @@ pub(super) fn take(
 /// The facts with which a footer must agree.
 struct Footer {
     columns: Columns,
-    mark: Option<DecimalMark>,
     count: usize,
     /// `None` if a payment has an error.
     sum: Option<Sompi>,
@@ -68,7 +63,7 @@ enum Meaning {
 impl Footer {
     fn meaning(&self, row: &Row<'_>) -> Result<Meaning, String> {
         let (text, amount) = (row.joined(", "), row.field(self.columns.amount));
-        let is_total = words::has(&text, TOTALS) && !words::has(&text, NO_PAYMENT);
+        let is_total = words::has(&text, TOTALS) && !text.split(char::is_numeric).next().is_some_and(is_fee);
         let mut counts = stated_counts(&text);
         // The total row of a spreadsheet's table counts the fields of a text column.
         counts.extend(
@@ -93,10 +88,10 @@ impl Footer {
                 self.count
             ));
         }
-        // Without a known label, the amount of a payment in a short list may equal the sum by chance.
-        let labels = row.filled().count() - 1;
-        let may_be_total =
-            is_total || !counts.is_empty() || (labels <= 1 && self.count > labels + 1 && !self.has_id(row));
+        // The amount of a payment may equal the sum by chance, so an unknown label must stand in place of an id.
+        let has_label = self.columns.id.is_some_and(|at| !row.field(at).is_empty()) && !self.has_id(row);
+        let is_alone = self.count > 1 && row.filled().count() == 1 + usize::from(has_label);
+        let may_be_total = words::has(&text, TOTALS) || !counts.is_empty() || is_alone;
         if may_be_total && numbers.iter().any(|number| self.is_sum(number)) {
             return Ok(Meaning::Total);
         }
@@ -134,9 +129,9 @@ impl Footer {
     }
 
     fn is_sum(&self, text: &str) -> bool {
-        [DecimalMark::Point, DecimalMark::Comma].into_iter().any(|mark| {
-            Amount::read(text, self.mark.or(Some(mark))).is_ok_and(|total| Some(total.sompi) == self.sum)
-        })
+        [DecimalMark::Point, DecimalMark::Comma]
+            .into_iter()
+            .any(|mark| Amount::read(text, Some(mark)).is_ok_and(|total| Some(total.sompi) == self.sum))
     }
 }
 
@@ -155,7 +150,7 @@ fn stated_counts(text: &str) -> Vec<&str> {
         let label = parts[..*at].iter().rev().take(2).find(|part| part.contains(char::is_alphanumeric));
         match ends {
             true => {
-                (starts || names_count || words::has(parts[0], TOTALS))
+                (starts || names_count || (after.is_empty() && words::has(parts[0], TOTALS)))
                     && label.is_some_and(|label| words::has(label, COUNTS))
             }
             false => starts && words::has(after, COUNTS),

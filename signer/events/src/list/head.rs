@@ -2,10 +2,12 @@
 
 use super::{
     Choice, ListError, address, amount,
-    column_names::{ADDRESS, AMOUNT, ID, amount_rank, places, plain},
+    column_names::{ADDRESS, AMOUNT, ID, amount_rank, is_fee, is_reference, places, plain},
     table::{self, Row, Rows},
     units,
 };
+
+const SEPARATORS: [char; 4] = [',', ';', '\t', '|'];
 
 /// The text of a list, divided at its header.
 pub(super) struct Head<'a> {
@@ -23,20 +25,24 @@ impl<'a> Head<'a> {
         let above = Vec::from_iter(first.iter().flat_map(|first| possible_headers(text, first)));
         let is_over_amount = |(name, field): (&str, &str)| {
             let is_chosen = choice.amount_column.as_ref().is_some_and(|chosen| plain(chosen) == plain(name));
-            let is_named =
-                amount_rank(name).is_some() || (units::says_kas(name) && !amount::is_bare_number(name));
-            (is_chosen || is_named) && amount::is_number(field)
+            (is_chosen || is_amount_name(name)) && amount::is_number(field)
         };
         let names_amount =
             |row: &&Row<'_>| row.fields().zip(first.iter().flat_map(Row::fields)).any(is_over_amount);
         // With the names alone, a list whose addresses are all wrong still gets an error for each line.
         let by_names = table::find(text, |row| has(row, ADDRESS) && has(row, AMOUNT)).map(|(row, _)| row);
-        let unknown = above.iter().rfind(|row| !row.fields().any(amount::is_bare_number));
-        let Some(header) = above.iter().rfind(names_amount).or(by_names.as_ref()).or(unknown) else {
+        let named = above.iter().filter(names_amount).max_by_key(|row| (has(row, ID), has(row, ADDRESS)));
+        let Some(header) = named.or(by_names.as_ref()).or(above.last()) else {
             return Self::without_names(text, first.is_some());
         };
-        if let Some(first) = first.as_ref().filter(|first| first.number <= header.number) {
-            return Err(ListError::AboveHead(first.number));
+        let may_be_payment = |line: &str| {
+            address::is_in(line)
+                && line
+                    .split(|letter| SEPARATORS.contains(&letter) || " \"".contains(letter))
+                    .any(amount::is_number)
+        };
+        if let Some(at) = text.lines().take(header.number).position(may_be_payment) {
+            return Err(ListError::AboveHead(at + 1));
         }
         let names = header.fields().map(str::to_owned).collect();
         Ok(Self { text, delimiter: header.delimiter, number: header.number, names })
@@ -46,9 +52,7 @@ impl<'a> Head<'a> {
     fn without_names(text: &'a str, has_address: bool) -> Result<Self, ListError> {
         let first = Rows::new(text, b',').next().ok_or(ListError::Empty)??.number;
         let is_pair = |row: &Row<'_>| {
-            address::is_in(row.field(0))
-                && !row.field(0).contains([',', ';', '\t', '|'])
-                && !row.field(1).is_empty()
+            address::is_in(row.field(0)) && !row.field(0).contains(SEPARATORS) && !row.field(1).is_empty()
         };
         // Any text above the payments may say that the amounts are not KAS.
         let Some((row, _)) = table::find(text, |row| row.number == first && is_pair(row)) else {
@@ -81,7 +85,14 @@ impl<'a> Head<'a> {
 
 /// Whether a row has an address and a number. Either may still be wrong.
 pub fn is_payment(fields: &[&str]) -> bool {
-    fields.iter().any(|field| address::is_like(field)) && fields.iter().any(|field| amount::is_number(field))
+    fields.iter().any(|field| address::is_like(field) && !field.contains(SEPARATORS))
+        && fields.iter().any(|field| amount::is_number(field))
+}
+
+/// Whether a numeric column with this header is a candidate for the amounts to pay.
+pub fn is_amount_name(name: &str) -> bool {
+    let is_other = || is_fee(name) || is_reference(name) || !places([name].into_iter(), ADDRESS).is_empty();
+    amount_rank(name).is_some() || (units::says_kas(name) && !amount::is_number(name) && !is_other())
 }
 
 /// The places of the id and the amount, if these fields name the columns of a list.
@@ -94,7 +105,9 @@ pub fn id_and_amount(fields: &[String]) -> Option<(Option<usize>, usize)> {
 fn possible_headers<'a>(text: &'a str, first_payment: &Row<'_>) -> Vec<Row<'a>> {
     let rows = Rows::new(text, first_payment.delimiter).map_while(Result::ok);
     let above = rows.take_while(|row| row.number < first_payment.number);
-    above.filter(|row| row.filled().count() > 1 && !address::is_in(row.text)).collect()
+    // A row with a number may be a payment that lacks its address.
+    let has_names = |row: &Row<'_>| has(row, ADDRESS) || !row.fields().any(amount::is_bare_number);
+    above.filter(|row| row.filled().count() > 1 && has_names(row) && !address::is_in(row.text)).collect()
 }
 
 fn has(row: &Row<'_>, ranks: &[&str]) -> bool {

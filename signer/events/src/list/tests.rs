@@ -135,6 +135,7 @@ fn each_line_of_a_footer_is_named_and_left_out() {
         "Total: 5 KAS",
         "Gesamt,,5",
         ",,5",
+        "Total excl. fees,,5\nTotal payouts 2027,,5\nTotal fees: 0.1\nKokku,,5",
         "Total (2 payments),,5",
         "Number of payments: 2\nWeek 12 payouts\nPayouts 2027",
         "Prepared by,Finance,2027-01-01\nConfidential",
@@ -163,6 +164,7 @@ fn an_incomplete_payment_or_a_wrong_total_is_no_footer() {
         "Total,3,5",
         "Number of payments 3",
         "Rows:3",
+        "Total: 50 KAS plus fees",
         "Batch total: 6 KAS",
         "Second part\nc,@,4",
     ] {

@@ -3,7 +3,7 @@
 use igra_group::Network;
 
 use super::{
-    column_names::{NO_PAYMENT, amount_rank, plain},
+    column_names::{amount_rank, is_fee, plain},
     quoted,
     words::{self, is_among},
 };
@@ -12,10 +12,10 @@ const KAS: &str = "kas tkas kaspa";
 /// The last ones are KRC-20 tokens, which are paid to the same addresses as KAS.
 const OTHER_UNITS: &str = "$ € £ ¥ ￥ ₹ ₽ ₺ ₩ ₿ usd eur gbp chf jpy cny rmb cad aud nzd inr brl mxn krw pln sek nok dkk czk \
     hkd sgd aed zar ngn uah rub idr vnd thb dollar dollars dólares euro euros cents руб 美元 人民币 \
-    usdt usdc btc bitcoin sats eth erc sompi sompis wkas ikas mkas \
+    usdt usdc btc bitcoin sats eth bnb xrp trx ltc erc sompi sompis wkas ikas mkas \
     krc nacho kasper kaspy kango krex ghoad burt kasbot keiro konan zeal";
-/// In the header of the amounts, these change the unit too.
-const FACTORS: &str = "% 000 1e 1E ^ k thousand thousands million millions milli micro tsd mio 千 万";
+/// Factors, and units that are ordinary words too. They count only in the header of the amounts.
+const HEADER_UNITS: &str = "% 000 1e 1E ^ k thousand thousands million millions milli micro tsd mio 千 万 sol try php dai ton doge pepe";
 
 /// A column has currencies if its name contains one of these.
 const CURRENCY_STEMS: &str = "currenc ticker token asset symbol denom decimals krc erc20 contractaddr multiplier paidin \
@@ -29,7 +29,11 @@ const CURRENCY_NAMES: &str = "unit units einheit unité unidad";
 /// Fails if a title, a footer or the name of a sheet has a well-known currency or token, unless the name of the amounts'
 /// column says KAS.
 pub fn check_title(title: &str, amount_column: &str) -> Result<(), String> {
-    let Some(unit) = other_unit(title).filter(|_| !says_kas(amount_column)) else { return Ok(()) };
+    if says_kas(amount_column) { Ok(()) } else { check_text(title) }
+}
+
+pub(super) fn check_text(title: &str) -> Result<(), String> {
+    let Some(unit) = other_unit(title) else { return Ok(()) };
     Err(format!(
         "{} names {}, but only KAS can be paid. If all amounts are KAS, name their column \"amount (KAS)\"",
         quoted(title.trim()),
@@ -44,7 +48,7 @@ pub(super) fn says_kas(name: &str) -> bool {
 }
 
 pub(super) fn has_other_unit(name: &str) -> bool {
-    other_unit(name).is_some() || words::has(name, FACTORS)
+    other_unit(name).is_some() || words::has(name, HEADER_UNITS)
 }
 
 pub(super) fn is_other_unit(field: &str) -> bool {
@@ -59,7 +63,7 @@ pub(super) fn is_currency_column(name: &str) -> bool {
     let has_such_name = CURRENCY_STEMS.split(' ').any(|stem| joined.contains(stem))
         || words::has(name, CURRENCY_WORDS)
         || [CURRENCY_WORDS, CURRENCY_NAMES].iter().any(|names| is_among(bare, names));
-    has_such_name && !words::has(name, NO_PAYMENT)
+    has_such_name && !is_fee(name) && !words::has(name, "price")
 }
 
 /// Whether a field of a currency column is empty or says KAS.

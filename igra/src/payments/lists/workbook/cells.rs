@@ -6,7 +6,7 @@ use calamine::{DataRef, NumberFormat};
 use super::format::{Formatted, formatted};
 use crate::payments::lists::ids::PRECISION;
 
-/// A number gets an exponent instead of a decimal mark, so that `--decimal-mark` cannot change it.
+/// Fails if the cell shows something else than this amount of KAS.
 pub fn amount(number: f64, format: Option<&NumberFormat>) -> Result<String> {
     let Formatted { added, is_scaled } = format.map(formatted).unwrap_or_default();
     let unit = added.replace("kas", "").replace(['-', '(', ')'], "");
@@ -24,11 +24,15 @@ pub fn amount(number: f64, format: Option<&NumberFormat>) -> Result<String> {
         number < 1e7 || shown(number) == number,
         "the amount {number} has more than the {PRECISION} digits that a spreadsheet keeps: enter it as text"
     );
-    let digits = without_binary_error(number).to_string();
+    Ok(without_binary_error(number).to_string())
+}
+
+/// A number gets an exponent instead of a decimal mark, so that `--decimal-mark` cannot change it.
+pub fn without_mark(digits: String) -> String {
     // With too many decimals it is refused, and the error should quote what the cell shows.
     let parts = digits.split_once('.').filter(|(_, decimals)| decimals.len() <= 8);
-    let Some((whole, decimals)) = parts else { return Ok(digits) };
-    Ok(format!("{whole}{decimals}e-{}", decimals.len()))
+    let Some((whole, decimals)) = parts else { return digits };
+    format!("{whole}{decimals}e-{}", decimals.len())
 }
 
 /// Fails for a 7 that is shown as INV-7, because the same sheet would have other ids as CSV.

@@ -5,12 +5,15 @@ use std::{io::Cursor, iter::repeat_n};
 use anyhow::{Context, Result, ensure};
 use calamine::{DataRef, Style, Xlsx};
 use igra_events::list::{
-    Choice, Columns, ListError, MAX_BYTES, MAX_LINES, check_title, has_address, id_and_amount, is_payment,
+    Choice, Columns, ListError, MAX_BYTES, MAX_LINES, check_title, has_address, is_amount_name, is_payment,
 };
 
 use super::{UNREADABLE, cells, unseen::Unseen};
 
 const MAX_COLUMNS: u32 = 256;
+/// Every address is longer.
+const LABEL_BYTES: usize = 60;
+const MAX_TITLES: usize = 50;
 
 pub struct Sheet {
     pub name: String,
@@ -50,29 +53,39 @@ impl Sheet {
 
     /// An address book and an empty template have none, but a list that lacks its amounts so far has.
     pub fn may_have_list(&self) -> bool {
-        let is_header =
-            |row: &[Cell]| id_and_amount(&Vec::from_iter(row.iter().map(|cell| cell.text.clone()))).is_some();
+        let is_header = |row: &[Cell]| {
+            row.len() > 1
+                && row.iter().all(|cell| cell.number.is_none())
+                && row.iter().any(|cell| is_amount_name(&cell.text))
+        };
         let may_have_address =
             self.unseen.check_formulas().is_err() || self.cells.iter().any(|cell| has_address(&cell.text));
-        self.rows().any(has_payment) || (may_have_address && self.rows().any(is_header))
+        self.rows().any(has_payment) || (may_have_address && self.rows().take(MAX_TITLES).any(is_header))
     }
 
     pub fn into_list(mut self, choice: &Choice) -> Result<String> {
         self.unseen.check_formulas()?;
         let columns = Columns::find(&self.csv()?, choice)?;
         let body = self.cells.partition_point(|cell| (cell.row as usize) < columns.header_line);
-        let is_amount_name = |cell: &&Cell| {
+        let is_its_header = |cell: &&Cell| {
             (cell.row as usize + 1, cell.column as usize) == (columns.header_line, columns.amount)
         };
-        let amount_name = self.cells[..body].iter().find(is_amount_name).map_or("", |cell| &cell.text);
+        let amount_name = self.cells[..body].iter().find(is_its_header).map_or("", |cell| &cell.text);
         check_title(&self.name, amount_name).map_err(anyhow::Error::msg)?;
         self.check_visible(&columns)?;
+        let last_payment = self
+            .cells
+            .iter()
+            .rfind(|cell| cell.column as usize == columns.address && cell.text.len() > LABEL_BYTES)
+            .map(|cell| cell.row);
         for cell in &mut self.cells[body..] {
             let (Some(number), column) = (cell.number, cell.column as usize) else { continue };
             let format = self.styles.get(cell.style).and_then(|style| style.number_format.as_ref());
             let place = || format!("row {}", cell.row + 1);
             if column == columns.amount {
-                cell.text = cells::amount(number, format).with_context(place)?;
+                let digits = cells::amount(number, format).with_context(place)?;
+                // Messages quote the footer.
+                cell.text = if Some(cell.row) > last_payment { digits } else { cells::without_mark(digits) };
             } else if Some(column) == columns.id {
                 cells::check_numeric_id(format).with_context(place)?;
             }

@@ -167,7 +167,8 @@ fn exactly_one_visible_sheet_has_the_list() {
 
     assert_eq!(text, format!("\"{ADDRESS}\"\t\"7\"\n"));
     assert_eq!(sheets, r#"Sheet: "s2". Ignored sheets: "s0", "s1" (hidden), "s3", "s4""#);
-    let unfinished = format!("{HEAD}<row><c/>@</row>");
+    let unfinished =
+        format!(r#"<row><c t="str"><v>Konto</v></c><c t="str"><v>Due (KAS)</v></c></row>{notes}"#);
     let error = read(&workbook(&[("visible", &unfinished), ("visible", &bare)])).unwrap_err();
     assert!(error.to_string().contains("both have a list"), "{error}");
 }

@@ -12,6 +12,8 @@ fn one_candidate_is_paid_whatever_the_other_columns_have() {
         "address;confirm address;amount\n@;@;15",
         "address;amount;KAS\n@;15;15.0",
         "address;amount;Paid with KAS\n@;15;yes",
+        "address;Amount (KAS);Kaspa username;Gas (KAS)\n@;15;bob42;1",
+        "worker;address;amount\n@.rig1;@;15",
         "KAS;payout\n@;15",
         "address;amount;total;Fee (KAS);KAS price\n@;15;16;1;0.1",
         "address;Total (KAS);Amount (KAS);Balance (KAS)\n@;16;15;900",
@@ -36,6 +38,12 @@ fn two_candidates_are_both_named() {
         ("address;Qty;Amount due\n@;5;50", "\"Qty\" and \"Amount due\""),
         ("address;amount;amount\n@;5;50", "B (\"amount\") and C (\"amount\")"),
         ("address;amount;new\n@;5;\n@;6;%", "\"address\" and \"new\""),
+        ("from;to;amount\n@;bob.kas;5", "\"from\" and \"to\""),
+        ("address;link;amount\n@;%?amount=5;5", "\"address\" and \"link\""),
+        (&format!("address;new;amount\n@;{};5", &to(4)["kaspasim:".len()..]), "\"address\" and \"new\""),
+        ("address;KAS;Paid (KAS)\n@;#REF!;90", "\"KAS\" and \"Paid (KAS)\""),
+        ("address;Payout (USD);Qty\n@;100;3", "\"Payout (USD)\" and \"Qty\""),
+        ("address;Gross (KAS);Net after fees (KAS)\n@;100;98", "\"Gross (KAS)\" and \"Net after"),
         ("old;address;amount\n@;%q;5", "\"old\" and \"address\""),
         ("address;amount;;\n@;5;;%", "\"address\" and D"),
     ] {
@@ -45,14 +53,33 @@ fn two_candidates_are_both_named() {
 
 #[test]
 fn an_amount_in_another_unit_is_never_paid_nor_replaced_by_another_column() {
-    for name in
-        ["Amount (USD)", "wKAS", "KAS ('000)", "USD/KAS", "Amount (WOLFY)", "Fee (KAS)", "KAS in sompi"]
-    {
+    for name in [
+        "Amount (USD)",
+        "wKAS",
+        "KAS ('000)",
+        "USD/KAS",
+        "Amount (WOLFY)",
+        "Fee (KAS)",
+        "Balance (KAS)",
+        "KAS in sompi",
+    ] {
         assert!(paid(&format!("address;{name}\n@;15")).unwrap_err().contains(name), "{name}");
     }
     for text in ["address;amount;qty\n@;5 USD;2", "address;amount;qty\n@;;2", "address;amount;\n@;5;USD"] {
         assert!(paid(text).unwrap_err().starts_with("line 2"), "{text}");
     }
+}
+
+#[test]
+fn an_incomplete_payment_is_no_header_title_or_total() {
+    for rows in
+        ["p1,TBD,50,Kaspa meetup", "p1,TBD,TBD,Kaspa meetup", "p1,,5 KAS (pending)", "Nr,Adresse,Betrag"]
+    {
+        let found = problems(&format!("id,Konto,amount,memo\n{rows}\np2,@,5.5,2027\n"));
+        assert!(matches!(&found[..], [(2, _)]), "{rows}: {found:?}");
+    }
+    assert!(paid("@ 10\naddress;amount\n%;20").unwrap_err().contains("above the header"));
+    assert!(paid("address;amount\n@;1\n@;2\n%;3\nbob.kas;6").unwrap_err().starts_with("line 5"));
 }
 
 #[test]
