@@ -1,6 +1,9 @@
 //! `igra pay --replaces`: cancels a request and waits for its void, so that its replacement cannot be paid beside it.
 
-use std::time::Duration;
+use std::{
+    io::{IsTerminal, stdin},
+    time::Duration,
+};
 
 use anyhow::{Context, Result, bail, ensure};
 use igra_api::{ErrorCode, EventAnswer};
@@ -14,7 +17,7 @@ use crate::{
         replacements::{Replacement, id_after, ids_before},
         transaction_of,
     },
-    terminal::{Progress, in_words},
+    terminal::{Progress, confirm, in_words},
 };
 
 /// Returns when the old request can never be paid.
@@ -62,8 +65,14 @@ pub async fn void(payer: &mut Payer, target: &Target, old: &str, timeout: Durati
             "{old} replaces {original}, which too few members show as void: pass that id to --replaces"
         );
     }
+    let is_void_now = is_void(old, &events, needed)?;
+    if events.iter().filter(|event| event.is_known()).count() < witnesses {
+        progress.warn(format!("too few members have had a request {old}. If the id is mistyped, the real request can still be paid"));
+        // A script may cancel and replace a request that the members have rejected.
+        progress.ask(|| confirm::ask("Is this exactly the id that was sent?", !stdin().is_terminal()))?;
+    }
     // An expired request needs the cancel too: a member that has only a record of it starts no void.
-    if !is_void(old, &events, needed)? {
+    if !is_void_now {
         let (cancelled, failures) = cancel(payer, target, old, &progress).await?;
         ensure!(
             cancelled.max(events.iter().filter(|event| awaits_void(event)).count()) >= needed,

@@ -184,6 +184,12 @@ async fn follow_the_advice_with_a_member_down(world: &mut World) {
     let renamed = pay_list(world, "two.csv", "id,address,amount\nagain,@,3\n", "").await.unwrap_err();
     assert!(renamed.contains("repeats the payment two"), "{renamed}");
 
+    let urls = String::from_iter(world.fleet.signers.iter().map(|it| format!(" --url {}", it.api.url())));
+    let typed =
+        format!("igra pay {} 4 --replaces two-replaced --policy alpha/policy.yaml{urls}", world.recipient());
+    let asked =
+        world.shell(&format!("! echo n | script --quiet --return --command '{typed}' /dev/null")).await;
+    assert!(asked.contains("If the id is mistyped"), "{asked}");
     pay(world, "@ 3 --replaces two-replaced").await.unwrap();
     world.paid_at("two-replaced-replaced", 1).await;
     world.fleet.signers[0].kill().await.unwrap();
