@@ -28,15 +28,16 @@ pub(super) const MEMO: &[&str] = &["memo", "note notes description comment messa
 const FEES: &str = "fee fees txfee gas gebühr gebühren frais comisión taxa комиссия 手续费 手数料 수수료";
 /// Figures that accompany an amount.
 const REFERENCES: &str = "price rate kurs balance";
-/// With these, a name is about the amount after all, as "Net after fees" and "Balance due" are.
-const RESULTS: &str = "net after less minus plus excl incl due payable pay";
 
+/// "Net after fees" is none.
 pub(super) fn is_fee(name: &str) -> bool {
-    words::has(name, FEES) && !words::has(name, RESULTS)
+    let mut before = words::of(name).into_iter().take_while(|word| !is_among(word, FEES));
+    words::has(name, FEES) && !before.any(|word| is_among(&word, "after before less minus plus excl incl of"))
 }
 
+/// "Balance due" is none.
 pub(super) fn is_reference(name: &str) -> bool {
-    words::has(name, REFERENCES) && !words::has(name, RESULTS)
+    words::has(name, REFERENCES) && !words::has(name, "due payable")
 }
 
 /// The lower it is, the more surely a column with this name has the amounts to pay.

@@ -128,7 +128,7 @@ fn address_column(head: &Head<'_>) -> Result<usize, ListError> {
         by_name(head, ADDRESS, has_address).into_iter().chain(any).chain(by_name(head, ADDRESS, |_| true));
     let found = all.next().ok_or(ListError::MissingColumn("address"))?;
     // If the recipients' addresses are missing, the only ones left may be somebody else's.
-    let named = by_name(head, ADDRESS, |_| true).first().copied();
+    let named = by_name(head, ADDRESS, |at| words::has(head.name(at), "address wallet to")).first().copied();
     let rival = named.filter(|_| words::has(head.name(found), "from sender source refund deposit old"));
     rival.map_or(Ok(found), |rival| Err(two(head, "address", [found, rival])))
 }
@@ -138,11 +138,15 @@ fn amount_column(head: &Head<'_>, address: usize) -> Result<usize, ListError> {
     if named.len() > MAX_CANDIDATES {
         return Err(two(head, "amount", [named[0], named[1]]));
     }
-    // If the column "amount" has no numbers, it is wrong, and no other column may take its place.
-    let is_numeric = |at: &usize| {
-        amount_rank(head.name(*at)) == Some(0) || head.payments().any(|row| amount::is_number(row.field(*at)))
+    let rank = |at: usize| amount_rank(head.name(at));
+    let has_numbers = |at: usize| head.payments().any(|row| amount::is_number(row.field(at)));
+    let has_known = named.iter().any(|at| rank(*at).is_some() && has_numbers(*at));
+    // Where amounts are missing, or show an error such as #REF!, a less likely column must not take their place.
+    let lacks_amounts = |at: usize| {
+        let has_text = || head.payments().any(|row| row.field(at).starts_with(char::is_alphanumeric));
+        rank(at) == Some(0) || !(has_known || has_text())
     };
-    let numeric = Vec::from_iter(named.iter().copied().filter(is_numeric));
+    let numeric = Vec::from_iter(named.iter().copied().filter(|at| has_numbers(*at) || lacks_amounts(*at)));
     let found = numeric.iter().find(|at| is_amount_name(head.name(**at)));
     let Some(&found) = found else {
         let first = head.payments().next();
@@ -163,12 +167,13 @@ fn amount_names(head: &Head<'_>, address: usize) -> Vec<usize> {
     let is_vague = best > Some(0) && !best_says_kas;
     let is_about_money = |name: &str| {
         let has_known_word = words::of(name).iter().any(|word| amount_rank(word).is_some());
-        says_kas(name) || words::has(name, "amount") || (has_known_word && has_other_unit(name))
+        words::has(name, "amount") || (has_known_word && has_other_unit(name))
     };
     let is_candidate = |name: &str| match amount_rank(name) {
         // Beside "Total (KAS)", the column "Amount" may have dollars.
-        rank @ Some(_) => rank == best || (says_kas(name) && !best_says_kas),
-        // Beside "Amount due" or "Price (KAS)", the column "Quantity" may have hours.
+        _ if says_kas(name) && !best_says_kas => true,
+        rank @ Some(_) => rank == best,
+        // Beside "Amount due", the column "Quantity" may have hours.
         None => is_amount_name(name) || (is_vague && is_about_money(name)),
     };
     names().filter(|(_, name)| is_candidate(name)).map(|(at, _)| at).collect()

@@ -53,13 +53,12 @@ impl Sheet {
 
     /// An address book and an empty template have none, but a list that lacks its amounts so far has.
     pub fn may_have_list(&self) -> bool {
+        let address = self.cells.iter().find(|cell| has_address(&cell.text)).map(|cell| cell.column);
+        let names_amounts = |cell: &Cell| Some(cell.column) != address && is_amount_name(&cell.text);
         let is_header = |row: &[Cell]| {
-            row.len() > 1
-                && row.iter().all(|cell| cell.number.is_none())
-                && row.iter().any(|cell| is_amount_name(&cell.text))
+            row.len() > 1 && row.iter().all(|cell| cell.number.is_none()) && row.iter().any(names_amounts)
         };
-        let may_have_address =
-            self.unseen.check_formulas().is_err() || self.cells.iter().any(|cell| has_address(&cell.text));
+        let may_have_address = address.is_some() || self.unseen.check_formulas().is_err();
         self.rows().any(has_payment) || (may_have_address && self.rows().take(MAX_TITLES).any(is_header))
     }
 
