@@ -79,7 +79,8 @@ pub(super) fn not_forwarded() -> Markup {
             "A customer's deposit appears here only once it is forwarded to the group, usually within minutes. "
             "It waits safely at its deposit address if it is below " (words::kas(MINIMUM)) ", if the forwarder is down or "
             "paused, or if the account is beyond the forwarder's range. "
-            code { "igra deposits list ACCOUNT" } " shows the waiting deposits."
+            code { "igra deposits list ACCOUNT" } " shows the waiting deposits. "
+            "If it is not waiting, search at another member: this one may have a gap in its history."
         }
     }
 }
