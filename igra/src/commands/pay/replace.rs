@@ -1,7 +1,7 @@
 //! `igra pay --replaces`: cancels a request and waits for its void, so that its replacement cannot be paid beside it.
 
 use std::{
-    io::{IsTerminal, stdin},
+    io::{IsTerminal, stderr, stdin},
     time::Duration,
 };
 
@@ -69,7 +69,12 @@ pub async fn void(payer: &mut Payer, target: &Target, old: &str, timeout: Durati
     if events.iter().filter(|event| event.is_known()).count() < witnesses {
         progress.warn(format!("too few members have had a request {old}. If the id is mistyped, the real request can still be paid"));
         // A script may cancel and replace a request that the members have rejected.
-        progress.ask(|| confirm::ask("Is this exactly the id that was sent?", !stdin().is_terminal()))?;
+        progress.ask(|| {
+            confirm::ask(
+                "Is this exactly the id that was sent?",
+                !(stdin().is_terminal() && stderr().is_terminal()),
+            )
+        })?;
     }
     // An expired request needs the cancel too: a member that has only a record of it starts no void.
     if !is_void_now {
