@@ -24,7 +24,8 @@ pub struct Earlier {
 /// Builds the commit and loads its images into the cluster. It shares the compiled dependencies with the present code.
 pub fn load(places: &Places, commit: &str, cluster: &Cluster) -> Result<Earlier> {
     let earlier = sources(places, commit, places::made(cluster.logs().join("earlier"))?)?;
-    let images = streamed(&mut workspace::cargo(&earlier, &PROGRAMS)).and_then(|()| images::make(&earlier));
+    // An earlier Dockerfile may expect other files in its context.
+    let images = streamed(&mut workspace::cargo(&earlier, &PROGRAMS)).and_then(|()| images::make(places));
     // This puts the present programs back into the folder of the build.
     streamed(&mut workspace::cargo(places, &PROGRAMS))?;
     let images = images?;
