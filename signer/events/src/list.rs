@@ -171,7 +171,7 @@ pub fn read_chosen(
 ) -> Result<(List, Vec<String>), ListError> {
     let mut notes = Vec::new();
     let text = decode(content, &mut notes)?;
-    let head = Head::find(&text, choice)?;
+    let head = Head::find(&text, choice.amount_column.as_deref())?;
     let mut columns = Columns::below(&head, choice)?;
     // Some templates have a column "id" that stays empty for KAS.
     columns.id = columns

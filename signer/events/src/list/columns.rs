@@ -44,7 +44,7 @@ pub struct Columns {
 impl Columns {
     /// The columns that the reader will use for this CSV text.
     pub fn find(text: &str, choice: &Choice) -> Result<Self, ListError> {
-        Self::below(&Head::find(text, choice)?, choice)
+        Self::below(&Head::find(text, choice.amount_column.as_deref())?, choice)
     }
 
     /// The id, the address, the amount and the memo, as far as the list has them.

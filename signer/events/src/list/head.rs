@@ -1,7 +1,7 @@
 //! Finds the header of a list, and the titles above it.
 
 use super::{
-    Choice, ListError, address, amount,
+    ListError, address, amount,
     column_names::{ADDRESS, AMOUNT, ID, amount_rank, is_fee, is_reference, places, plain},
     table::{self, Row, Rows},
     units,
@@ -20,11 +20,11 @@ pub(super) struct Head<'a> {
 }
 
 impl<'a> Head<'a> {
-    pub fn find(text: &'a str, choice: &Choice) -> Result<Self, ListError> {
+    pub fn find(text: &'a str, amount_column: Option<&str>) -> Result<Self, ListError> {
         let first = table::find(text, |row| is_payment(&Vec::from_iter(row.fields()))).map(|(row, _)| row);
         let above = Vec::from_iter(first.iter().flat_map(|first| possible_headers(text, first)));
         let is_over_amount = |(name, field): (&str, &str)| {
-            let is_chosen = choice.amount_column.as_ref().is_some_and(|chosen| plain(chosen) == plain(name));
+            let is_chosen = amount_column.is_some_and(|chosen| plain(chosen) == plain(name));
             (is_chosen || is_amount_name(name)) && amount::is_number(field)
         };
         let names_amount =
