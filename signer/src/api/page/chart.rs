@@ -208,7 +208,7 @@ mod tests {
     #[test]
     fn an_empty_ledger_and_an_unreadable_one_are_told_apart_and_have_no_drawing() {
         for empty in [drawn(&[], false), drawn(&[(0, Some(0))], false)] {
-            assert!(empty.contains("when the first deposit is final") && !empty.contains("<svg"), "{empty}");
+            assert!(empty.contains("has checked final deposits") && !empty.contains("<svg"), "{empty}");
         }
         assert!(section(None, UnixSeconds(START)).into_string().contains("cannot read its ledger"));
     }
