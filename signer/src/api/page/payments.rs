@@ -7,7 +7,7 @@ use igra_core::{
     SessionView, UnixSeconds,
 };
 use igra_group::{Network, Sompi};
-use igra_tx::{EventKey, Script};
+use igra_tx::{EventKey, ProposalKind, Script};
 use maud::{Markup, html};
 
 use super::words;
@@ -143,6 +143,7 @@ impl<'a> Payments<'a> {
             SessionState::Void => "Void: can never be paid",
         };
         html! {
+            @if view.kind == Some(ProposalKind::Void) { p { strong { "Being voided, not paid" } } }
             p { (text) }
             @if let Some(depth) = view.depth {
                 small {

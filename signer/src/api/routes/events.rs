@@ -6,7 +6,7 @@ use axum::{
     response::{IntoResponse, Response},
 };
 use igra_api::{ErrorCode, EventAnswer, EventPage, EventQuery, RequestQuery};
-use igra_core::{SessionView, SourceName};
+use igra_core::{SessionState, SessionView, SourceName};
 use igra_events::Submission;
 use igra_tx::EventKey;
 
@@ -30,8 +30,14 @@ pub async fn event(State(api): State<Api>, Path(key): Path<String>) -> Result<Js
 
 /// An event, with the reason why it is where it is.
 pub(crate) async fn explained(api: &Api, event: EventKey) -> Result<Json<EventAnswer>, ApiError> {
-    let (session, explanation) = api.handle.explain(event).await?.ok_or_else(ApiError::unknown_event)?;
+    let (session, mut explanation) = api.handle.explain(event).await?.ok_or_else(ApiError::unknown_event)?;
     let answer = answers(api, vec![session]).await.remove(0);
+    if answer.state == SessionState::Void && !answer.is_known() {
+        explanation.text =
+            "This id is void, so it can never be paid, but this member has no request for it: if \
+                            the id is mistyped, a refund or replacement pays twice."
+                .to_owned();
+    }
     Ok(Json(answer.explained(explanation)))
 }
 

@@ -61,7 +61,9 @@ async fn a_cancelled_id_that_no_member_knew_is_void_also_for_members_with_new_di
     for signer in &world.fleet.signers[..2] {
         signer.command(&["forbid", "--reason", "refused as too large", &World::key("one")]).await.unwrap();
     }
-    let void = transaction(&world.until("one", 0, |view| view["state"] == "void").await);
+    let view = world.until("one", 0, |view| view["state"] == "void").await;
+    assert!(view["known"] == false && !view["explanation"].to_string().contains("--replaces"), "{view}");
+    let void = transaction(&view);
 
     for signer in [0, 1] {
         world.fleet.signers[signer].kill().await.unwrap();

@@ -1,5 +1,7 @@
 //! Tests the parts of the page that come from the ledger.
 
+use igra_tx::ProposalKind;
+
 use super::{HOUR, OPEN, busy, empty, group::Trio, section, serve, serve_with};
 use crate::{
     api::page::payments::Payments,
@@ -41,6 +43,21 @@ async fn a_payment_that_the_core_and_the_ledger_both_have_is_shown_once() {
 
     assert_eq!(paid.matches("request-").count(), 3, "{paid}");
     assert!(paid.contains("request-1Salaries for December"), "{paid}");
+}
+
+#[test]
+fn a_void_in_progress_does_not_look_like_its_payment() {
+    let mut trio = Trio::new(HOUR);
+    trio.deposit(50_000);
+    trio.ask("payroll", 2, "1200", "March");
+    trio.mine();
+    let mut overview = trio.overview();
+
+    for kind in [ProposalKind::Pay, ProposalKind::Void] {
+        overview.accepted.events[0].kind = Some(kind);
+        let shown = Payments::of(&overview, None, utc_now()).under_way().into_string();
+        assert_eq!(shown.contains("Being voided"), kind == ProposalKind::Void, "{shown}");
+    }
 }
 
 #[test]
