@@ -96,8 +96,7 @@ impl Footer {
             return Ok(Meaning::Total);
         }
         numbers.retain(|number| !counts.contains(number));
-        let is_unused =
-            row.field(self.columns.address).is_empty() && row.fields().count() > self.columns.amount;
+        let is_unused = row.field(self.columns.address).is_empty() && row.width() > self.columns.amount;
         let is_cut = row
             .field(self.columns.address)
             .split_once(':')

@@ -31,13 +31,10 @@ impl Overview {
     pub fn add(&mut self, row: &Row<'_>, columns: &Columns) {
         self.rows += 1;
         let is_shown = |at| Some(at) != columns.id && at != columns.address && at != columns.amount;
-        for (at, field) in row.fields().enumerate().take(MAX_COLUMNS) {
-            if at == self.columns.len() {
-                self.columns.push(Values::default());
-            }
-            if is_shown(at) && !field.is_empty() {
-                self.columns[at].add(field);
-            }
+        let width = row.width().min(MAX_COLUMNS);
+        self.columns.resize_with(width.max(self.columns.len()), Values::default);
+        for at in (0..width).filter(|at| is_shown(*at)) {
+            self.columns[at].add(row.field(at));
         }
     }
 
@@ -59,6 +56,9 @@ impl Overview {
 
 impl Values {
     fn add(&mut self, field: &str) {
+        if field.is_empty() {
+            return;
+        }
         self.filled += 1;
         match self.counts.iter().position(|(value, _)| value == field) {
             Some(at) => self.counts[at].1 += 1,
@@ -73,7 +73,7 @@ impl Values {
             self.counts.iter().take(if repeats || rows <= MAX_VALUES { MAX_VALUES } else { EXAMPLES });
         let mut parts = Vec::from_iter(shown.clone().map(|(value, count)| match shortened(value, 40) {
             value if !repeats => value,
-            value if value.contains(char::is_numeric) => format!("{value} ({count}×)"),
+            value if !value.chars().all(char::is_alphabetic) => format!("{value} ({count}×)"),
             value => format!("{value} {count}"),
         }));
         let more = self.filled - shown.map(|(_, count)| count).sum::<usize>();

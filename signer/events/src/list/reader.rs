@@ -81,10 +81,10 @@ impl<'a> Reader<'a> {
             field.contains('\n')
                 && ([id, Some(address), Some(amount), memo].contains(&Some(at)) || address::is_in(field))
         };
-        if row.fields().enumerate().any(is_open) {
+        if row.text.contains('"') && row.fields().enumerate().any(is_open) {
             return Err("a quote (\") opens in this line and does not close in it. Close it, or remove the line break".to_owned());
         }
-        let count = row.fields().count();
+        let count = row.width();
         // A note beside the table is below an empty header field, or follows an empty column.
         let may_have_note =
             count <= self.head.names.len() || (self.head.number > 0 && row.field(width).is_empty());

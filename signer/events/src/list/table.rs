@@ -99,6 +99,10 @@ impl Row<'_> {
         self.record.iter().map(str::trim)
     }
 
+    pub(super) fn width(&self) -> usize {
+        self.record.len()
+    }
+
     pub(super) fn filled(&self) -> impl Iterator<Item = &str> {
         self.fields().filter(|field| !field.is_empty())
     }
