@@ -47,13 +47,13 @@ class PaymentTest(GroupTest):
             with self.assertRaises(Refused) as raised:
                 self.client().replace("rent", GROUP.address, 1)
             self.assertEqual(raised.exception.code, code)
-        self.beta.on(LOOKUP, view("void", "void"))
+        self.everywhere(LOOKUP, ONLY_VOID)
         client = self.client([*self.urls[:2], self.down])
 
         with self.assertRaisesRegex(Refused, "too few members have had a request rent"):
             client.replace("rent", GROUP.address, 1)
         client.replace("rent", GROUP.address, 1, allow_unknown=True)
-        self.everywhere(LOOKUP, {**view("void", "void"), "source": "shop"})
+        self.everywhere(LOOKUP, view("void", "void"))
         client.replace("rent", GROUP.address, 1)
 
         self.assertEqual([it["id"] for member in self.members for it in member.got(PAY)], ["rent-replaced"] * 2)
@@ -64,7 +64,7 @@ class PaymentTest(GroupTest):
         self.everywhere(f"{PAY}/{event}", {**view("void", "void"), "event": event})
 
         with self.assertRaisesRegex(Refused, "^rent may still be paid"):
-            self.client().replace("rent-replaced", GROUP.address, 1, allow_unknown=True)
+            self.client().replace("rent-replaced", GROUP.address, 1)
 
     def test_a_member_that_hangs_is_left_for_the_next(self) -> None:
         self.beta.on(PAY, view("verified"))

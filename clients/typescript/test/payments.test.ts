@@ -38,18 +38,18 @@ test("a replacement has the id that igra pay gives it", () => {
 });
 
 test("a request is replaced only once enough members show it as void", async (t) => {
-  const { members, alpha, beta, urls, down, client, everywhere } = await startGroup(t);
+  const { members, alpha, urls, down, client, everywhere } = await startGroup(t);
   everywhere(PAY, view("verified"));
   for (const [others, code] of [[UNKNOWN, "not_void"], [view("expired"), "not_void"], [view("paid"), "already_paid"]] as const) {
     everywhere(LOOKUP, others);
     alpha.on(LOOKUP, view("void", "void"));
     await assert.rejects(client().replace(RENT), { name: "Refused", code });
   }
-  beta.on(LOOKUP, view("void", "void"));
+  everywhere(LOOKUP, ONLY_VOID);
 
   await assert.rejects(client(urls.with(2, down)).replace(RENT), { name: "Refused", code: "not_known" });
   await client(urls.with(2, down)).replace(RENT, { allowUnknown: true });
-  everywhere(LOOKUP, { ...view("void", "void"), source: "shop" });
+  everywhere(LOOKUP, view("void", "void"));
   await client(urls.with(2, down)).replace(RENT);
 
   const ids = members.flatMap((member) => member.got(PAY)).map((it) => it.id);
@@ -60,7 +60,7 @@ test("a void replacement is not replaced while its original is open", async (t) 
   const { client, everywhere } = await startGroup(t);
   const event = client().eventKey("rent-replaced");
   everywhere(LOOKUP, view("held"));
-  everywhere(`${PAY}/${event}`, { ...view("void", "void"), event, source: "shop" });
+  everywhere(`${PAY}/${event}`, { ...view("void", "void"), event });
 
   await assert.rejects(client().replace({ ...RENT, id: "rent-replaced" }), { message: /^rent may still be paid/ });
 });
