@@ -98,6 +98,9 @@ impl<R: Rules> World<R> {
         let open = self.checks.unpaid(coordinators, &self.model, &cancelled);
         if fault_free > UNTRACED_MS {
             open.iter().for_each(|(member, view)| self.give_up_untraced_coins(*member, view));
+            for (member, view) in open.iter().filter(|(_, view)| cancelled.contains(&view.event)) {
+                self.repeat_cancel(*member, view);
+            }
         }
         if fault_free > VOLUME_LIMIT_MS && self.waits_for_volume(&open) {
             return true;

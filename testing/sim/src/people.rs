@@ -1,7 +1,7 @@
 //! The actions of administrators: pauses, other policies, other fee bounds, another configuration, all undone later;
 //! and orders.
 
-use igra_core::{Input, Policy, SessionView, rules::Rules};
+use igra_core::{DenialCode, Input, Policy, SessionView, rules::Rules};
 use igra_group::{MemberIndex, Sompi};
 use igra_tx::{Proposal, ProposalId};
 use rand::{Rng, seq::SliceRandom};
@@ -67,6 +67,18 @@ impl<R: Rules> World<R> {
             if self.signers[&member].coordinator.is_some() {
                 self.model.is_cancelled_at(event, member);
             }
+        }
+    }
+
+    /// A member that has approved a migration signs no void while that migration is alive. If the quorum of a cancel
+    /// includes such a member, an administrator repeats the cancel at a member that lacks it.
+    pub(crate) fn repeat_cancel(&mut self, member: MemberIndex, view: &SessionView) {
+        let is_cancelled =
+            |view: &SessionView| view.denial.as_ref().is_some_and(|it| it.code == DenialCode::Cancelled);
+        let coordinators = self.signers.values().filter_map(|signer| signer.coordinator.as_ref());
+        let mut at_moved = coordinators.filter(|it| it.has_moved()).filter_map(|it| it.session(&view.event));
+        if !is_cancelled(view) && at_moved.any(|view| is_cancelled(&view)) {
+            self.input(member, Input::Forbid { event: view.event, by: "somebody again".to_owned() });
         }
     }
 

@@ -169,3 +169,12 @@ fn the_sweep_of_a_successor_that_has_nobody_to_tell_its_tag_is_needed() {
     };
     ends(&scenario, 24);
 }
+
+/// Seed 1794. Three of five members have the cancel, and one of them has approved a migration that nobody follows.
+#[test]
+fn a_cancel_whose_quorum_includes_a_moved_member_ends_once_it_is_repeated() {
+    let report = run_in(1794, None, OmittedRule::None, true);
+
+    assert_eq!(report.violation, None);
+    assert!(report.trace.iter().any(|line| line.contains("somebody again")), "the seed has lost its story");
+}
