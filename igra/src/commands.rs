@@ -7,6 +7,7 @@ mod backup;
 mod budget;
 mod cancel;
 mod completions;
+mod database;
 mod deposits;
 mod freeze;
 mod halt;
@@ -41,7 +42,7 @@ const TASKS: [(&str, &[&str]); 9] = [
     ("Limit the loss from stolen keys", &["reserve"]),
     ("Inspect", &["status", "why", "held", "budget", "statement", "audit"]),
     ("Stop payments", &["halt", "resume", "freeze", "refuse"]),
-    ("Back up, recover and move", &["backup", "restore", "recover", "move"]),
+    ("Back up, recover and move", &["backup", "restore", "recover", "database", "move"]),
     ("Shell", &["completions"]),
 ];
 
@@ -70,6 +71,9 @@ enum Command {
     /// Recover a lost group from a backup and its key backups.
     #[command(after_help = recover::EXAMPLES)]
     Recover(recover::Recover),
+    /// Save members' databases, restore one, or rescue them from PVCs that are being deleted.
+    #[command(after_help = database::EXAMPLES)]
+    Database(database::Database),
     /// Move a group's funds and payment history to a successor group, to replace members.
     #[command(after_help = r#move::EXAMPLES)]
     Move(r#move::Move),
@@ -152,6 +156,7 @@ pub async fn run() -> anyhow::Result<()> {
         Command::Restore(command) => command.run().await,
         Command::Backup(command) => command.run().await,
         Command::Recover(command) => command.run().await,
+        Command::Database(command) => command.run().await,
         Command::Move(command) => command.run().await,
         Command::Status(command) => command.run().await,
         Command::Pay(command) => command.run().await,

@@ -1,6 +1,11 @@
 //! Runs `igra-signer` in a member's pod, as `kubectl exec` does. A member with owners takes most admin commands only there.
 
-use std::{io::Read, pin::pin, time::Duration};
+use std::{
+    cell::Cell,
+    io::{self, Read, Write},
+    pin::pin,
+    time::Duration,
+};
 
 use anyhow::{Context, Result, ensure};
 use igra_api::{MemberState, Refusal};
@@ -30,6 +35,7 @@ pub struct PodExec {
     pub member: String,
     pods: Api<Pod>,
     pod: String,
+    container: &'static str,
 }
 
 impl PodExec {
@@ -38,7 +44,12 @@ impl PodExec {
             member: member.to_owned(),
             pods: cluster.api(),
             pod: format!("{}-{member}-0", group.name_any()),
+            container: CONTAINER,
         }
+    }
+
+    pub fn in_container(self, container: &'static str) -> Self {
+        Self { container, ..self }
     }
 
     /// Fails with the command's own error if it does not succeed.
@@ -59,6 +70,16 @@ impl PodExec {
         self.exec(arguments, Some(&mut input)).await.map(drop)
     }
 
+    /// Runs a shell script, which may print any amount. It must know by itself where its input ends.
+    pub async fn shell(
+        &self,
+        script: &str,
+        input: Option<&mut dyn Read>,
+        output: &mut dyn Write,
+    ) -> Result<()> {
+        self.attach(&["sh", "-ec", script], input, output, u64::MAX).await
+    }
+
     /// Whether the pod is ready. `None` if there is no such pod.
     pub async fn is_ready(&self) -> Result<Option<bool>> {
         let pod = self.pods.get_opt(&self.pod).await?;
@@ -67,10 +88,21 @@ impl PodExec {
     }
 
     async fn exec(&self, arguments: &[&str], input: Option<&mut dyn Read>) -> Result<Vec<u8>> {
-        let command = ["igra-signer"].iter().chain(arguments).copied().collect::<Vec<_>>();
-        let params = AttachParams::default().container(CONTAINER).stdin(input.is_some());
-        let params = params.max_stdin_buf_size(CHUNK_BYTES);
-        let process = self.within(PATIENCE, self.pods.exec(&self.pod, command, &params)).await?;
+        let mut printed = Vec::new();
+        self.attach(&[&["igra-signer"], arguments].concat(), input, &mut printed, MAX_OUTPUT_BYTES).await?;
+        Ok(printed)
+    }
+
+    async fn attach(
+        &self,
+        command: &[&str],
+        input: Option<&mut dyn Read>,
+        output: &mut dyn Write,
+        max_bytes: u64,
+    ) -> Result<()> {
+        let params = AttachParams::default().container(self.container).stdin(input.is_some());
+        let params = params.max_stdin_buf_size(CHUNK_BYTES).max_stdout_buf_size(CHUNK_BYTES);
+        let process = self.within(PATIENCE, self.pods.exec(&self.pod, command.to_vec(), &params)).await?;
         let mut process = process.with_context(|| {
             format!(
                 "could not exec into the pod {} (the pod must be running, and you need permission to \
@@ -80,14 +112,24 @@ impl PodExec {
         })?;
         // It stays open to the end, because some API servers close the whole connection with it.
         let mut stdin = process.stdin();
-        let mut ended = pin!(outcome(&mut process, &self.member));
+        let has_printed = Cell::new(false);
+        let print = |bytes: &[u8]| {
+            has_printed.set(true);
+            output.write_all(bytes)
+        };
+        let mut ended = pin!(outcome(&mut process, &self.member, print, max_bytes));
         if let Some((input, stdin)) = input.zip(stdin.as_mut()) {
             tokio::select! {
                 ended = &mut ended => return ended,
                 written = self.write(input, stdin) => written?,
             }
         }
-        self.within(PATIENCE_WITH_INPUT, ended).await?
+        loop {
+            match self.within(PATIENCE_WITH_INPUT, &mut ended).await {
+                Err(_) if has_printed.take() => {}
+                ended => return ended?,
+            }
+        }
     }
 
     async fn write(&self, input: &mut dyn Read, stdin: &mut (impl AsyncWrite + Unpin)) -> Result<()> {
@@ -108,14 +150,25 @@ impl PodExec {
     }
 }
 
-/// What the command has printed, or its error.
-async fn outcome(process: &mut AttachedProcess, member: &str) -> Result<Vec<u8>> {
+/// Passes on what the command prints, and returns its error.
+async fn outcome(
+    process: &mut AttachedProcess,
+    member: &str,
+    mut print: impl FnMut(&[u8]) -> io::Result<()>,
+    max_bytes: u64,
+) -> Result<()> {
     let streams = process.stdout().zip(process.stderr()).zip(process.take_status());
     let ((stdout, stderr), status) =
         streams.context("the exec session lacks its stdout, stderr or status stream")?;
-    let (mut stdout, mut stderr) = (stdout.take(MAX_OUTPUT_BYTES), stderr.take(MAX_OUTPUT_BYTES));
-    let (mut printed, mut told) = (Vec::new(), Vec::new());
-    tokio::try_join!(stdout.read_to_end(&mut printed), stderr.read_to_end(&mut told))?;
+    let (mut stdout, mut stderr) = (stdout.take(max_bytes), stderr.take(MAX_OUTPUT_BYTES));
+    let (mut chunk, mut told) = (vec![0; CHUNK_BYTES], Vec::new());
+    let printing = async {
+        while let length @ 1.. = stdout.read(&mut chunk).await? {
+            print(&chunk[..length])?;
+        }
+        io::Result::Ok(())
+    };
+    tokio::try_join!(printing, stderr.read_to_end(&mut told))?;
     let has_succeeded = status.await.is_some_and(|status| status.status.as_deref() == Some("Success"));
     let told = String::from_utf8_lossy(&told);
     let error = told.lines().find_map(|line| line.strip_prefix("error: ")).or(told.lines().next());
@@ -126,7 +179,7 @@ async fn outcome(process: &mut AttachedProcess, member: &str) -> Result<Vec<u8>>
         return Err(refusal.into());
     }
     ensure!(has_succeeded, "{}", error.unwrap_or(&silent));
-    Ok(printed)
+    Ok(())
 }
 
 /// Whether this person may not exec, so that it is of no use to try again.

@@ -10,6 +10,7 @@ use crate::{
     api::{Ask, PAID, submit},
     fleet::{MEMBERS, condition_of},
     process,
+    shell::Shell,
     stage::Stage,
     wait::until,
 };
@@ -44,27 +45,49 @@ pub async fn orders_work(stage: &Stage) -> Result<String> {
     Ok(format!("{} commands", commands.len()))
 }
 
-/// Deletes a member's volume, and restores it by the section "Restore a member from a backup". Then the member pays.
+/// Restores a member from a copy, and then rescues it from a deleted PVC. A restore and a save are killed on the way.
 pub async fn a_member_is_restored(stage: &Stage) -> Result<String> {
-    place_manifest(stage)?;
-    let section = section(stage, "runbook.md", "## Restore a member from a backup")?;
-    let blocks: Vec<&str> =
-        section.split("```sh\n").skip(1).filter_map(|rest| rest.split("```").next()).collect();
-    ensure!(blocks.len() == 5, "the section has {} blocks of commands", blocks.len());
-    for block in blocks {
-        run(stage, &format!("set -e\n{block}"), "").await?;
-    }
+    let shell = Shell::new(stage, "treasury")?;
+    let in_namespace =
+        |heading| anyhow::Ok(format!("{} -n treasury", shell.commands("runbook.md", heading)?.trim()));
+    let save = in_namespace("Restore a member from a backup")?;
+    let rescue = in_namespace("A PVC was deleted by mistake")? + " --yes";
+    let restore = |file: &str| format!("igra database restore -n treasury --yes {file}");
+    shell
+        .run(&format!("{save}; mv copies old; head -c 2000 old/treasury-alpha.* > treasury-alpha.tar"))
+        .await?;
+    shell.refused(&restore("treasury-alpha.tar"), "not a complete copy").await?;
 
-    let status = at(with(&commands(stage)?, " quarantine status")?, "alpha");
-    until("alpha is quarantined", 60, async || {
-        Ok(match run(stage, &status, "").await {
-            Ok(told) if told.contains("backup") => Ok(()),
-            Ok(told) => Err(told),
-            // It may not have started yet.
-            Err(error) => Err(format!("{error:#}")),
-        })
-    })
-    .await?;
+    shell.kill_at(&restore("old/treasury-alpha.*"), "alpha is suspended").await?;
+    shell.run("kubectl wait pod treasury-alpha-0 -n treasury --for=delete --timeout 1m").await?;
+    shell
+        .refused("igra database restore -n treasury old/treasury-beta.*", "alpha is down or in quarantine")
+        .await?;
+    shell.kill_at(&format!("{save} --member alpha"), "the temporary pod treasury-alpha-0 to start").await?;
+    let saved: Value =
+        serde_json::from_str(&shell.run(&format!("{save} --member alpha --output json")).await?)?;
+    let file = saved["saved"][0]["file"].as_str().context("the suspended member was not saved")?;
+    shell.run(&format!("tar --list --file {file} store/CURRENT")).await?;
+    shell.refused(&rescue, &format!("`igra database restore --group treasury -n treasury {file}`")).await?;
+    shell.run(&restore("old/treasury-alpha.*")).await?;
+    is_quarantined_as_a_backup(stage).await?;
+    let in_alpha = "kubectl exec -n treasury treasury-alpha-0 --";
+    shell.run(&format!("{in_alpha} igra-signer halt --reason kept")).await?;
+    shell.refused(&format!("{save} --member alpha"), "a restored copy itself").await?;
+    shell.run(&format!("{in_alpha} sh -c 'test -f /var/lib/igra/store.replaced-*/CURRENT'")).await?;
+
+    shell
+        .run("kubectl annotate pvc treasury-alpha -n treasury igra.dev/confirm-delete=treasury-alpha")
+        .await?;
+    shell.run("kubectl delete pvc treasury-alpha -n treasury --wait=false").await?;
+    shell.refused(&restore("old/treasury-alpha.*"), "first run `igra database rescue").await?;
+    let told = shell.run(&format!("exec 2>&1; {rescue}; {rescue}")).await?;
+    ensure!(told.matches("alpha is restored").count() == 1 && !told.contains("repeat any halt"), "{told}");
+    is_quarantined_as_a_backup(stage).await?;
+    let commands = commands(stage)?;
+    ensure!(halted(stage, &commands).await? == ["alpha"], "the rescued database has lost its halt");
+    run(stage, with(&commands, " halt clear")?, "").await?;
+
     until("the group has swept its coins", 300, async || {
         stage.node.mine(20).await?;
         let status = stage.fleet.status().await?;
@@ -78,12 +101,17 @@ pub async fn a_member_is_restored(stage: &Stage) -> Result<String> {
     Ok("quarantined as a backup; the group swept its coins, and it pays again".to_owned())
 }
 
-/// Puts the manifest of the pod that receives the backup where the commands look for it.
-fn place_manifest(stage: &Stage) -> Result<()> {
-    let folder = stage.environment.run_dir.join("manifests");
-    fs::create_dir_all(&folder)?;
-    fs::copy(stage.environment.chart.join("../../manifests/restore.yaml"), folder.join("restore.yaml"))?;
-    Ok(())
+async fn is_quarantined_as_a_backup(stage: &Stage) -> Result<()> {
+    let status = at(with(&commands(stage)?, " quarantine status")?, "alpha");
+    until("alpha is quarantined", 60, async || {
+        Ok(match run(stage, &status, "").await {
+            Ok(told) if told.contains("backup") => Ok(()),
+            Ok(told) => Err(told),
+            // It may not have started yet.
+            Err(error) => Err(format!("{error:#}")),
+        })
+    })
+    .await
 }
 
 /// The command that says why a payment is where it is, as the section "Payments are stuck" has it.

@@ -73,8 +73,8 @@ fn synced(sync: &Sync) -> Verdict {
             Reason::ClaimDeleted,
             format!(
                 "these PVCs are being deleted: {claims}. Each member's database is lost when its pod stops, \
-                 so the operator restarts no member. Back up the databases now (see \"A PVC was deleted by \
-                 mistake\" in the runbook)"
+                 so the operator restarts no member. Do not drain or suspend them, and move the databases now: \
+                 `igra database rescue --to DIR`"
             ),
         ),
         Sync::Failed(what) => (ConditionStatus::False, Reason::ApplyFailed, what.clone()),
