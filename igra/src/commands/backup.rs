@@ -1,35 +1,17 @@
 //! `igra backup`: saves a group's resources, history, stops and audit logs. It reads no Secret.
 
-mod audit;
-mod changes;
-mod repeat;
-mod reserves;
 mod schedule;
-mod source;
-mod timelock;
 
-use std::{collections::BTreeMap, fs, net::SocketAddr, num::NonZeroUsize, path::PathBuf, time::Duration};
+use std::{net::SocketAddr, num::NonZeroUsize, path::PathBuf};
 
-use anyhow::{Context, Result, ensure};
+use anyhow::Result;
 use clap::Args;
-use futures::future::join_all;
-use igra_api::{GroupAnswer, Seal, SealRequest, routes};
-use igra_config::text::plural;
-use igra_core::{Incomplete, StopView};
-use igra_crds::ConditionType;
-use igra_group::{Digest, Group};
-use serde_json::{Value, json};
 
-use self::{
-    changes::Seen,
-    source::{FileFlags, Source},
-};
 use crate::{
-    backup::{About, Damaged, History, Hold, Place, Saved, history, hold, is_needless_stop, place, saved},
     cluster::{ClusterFlags, GroupName},
-    connect::{Signer, group_view},
-    service::members::members_needed,
-    terminal::{Output, Progress, in_words, now},
+    connect::urls::CompanionUrlFlags,
+    jobs::backup::{Job, source::Files},
+    terminal::Output,
 };
 
 pub const EXAMPLES: &str = "Examples:
@@ -41,9 +23,6 @@ the audit logs. It contains no keys or tokens. S3 settings come from the AWS_…
 backups, set spec.backup in the SignerGroup: see docs/guides/back-up-and-recover.md.
 
 `igra recover` needs no manual repair if the backup is within a Kaspa node's pruning window, which is about 30 hours.";
-
-/// A run that hangs keeps later ones from starting. The next one goes on with the audit logs.
-const LONGEST_RUN: Duration = Duration::from_secs(3 * 3_600);
 
 #[derive(Args, Debug)]
 pub struct BackUp {
@@ -75,11 +54,22 @@ pub struct BackUp {
     output: Output,
 }
 
-/// What one backup did, even if it failed.
-#[derive(Default)]
-struct Attempt {
-    has_written: bool,
-    seen: Option<Seen>,
+/// With these flags a backup needs no Kubernetes permission.
+#[derive(Args, Debug)]
+struct FileFlags {
+    /// The SignerGroup's manifest, for a backup without access to the cluster. Pass --url NAME=URL for each local member
+    #[arg(
+        long,
+        value_name = "FILE",
+        requires_all = ["policy", "url"],
+        conflicts_with_all = ["first", "group", "namespace", "context", "schedule", "token_file"]
+    )]
+    config: Option<PathBuf>,
+    /// The GroupPolicy's manifest, for --config
+    #[arg(long, value_name = "FILE", requires = "config")]
+    policy: Option<PathBuf>,
+    #[command(flatten)]
+    urls: CompanionUrlFlags,
 }
 
 impl BackUp {
@@ -93,334 +83,9 @@ impl BackUp {
             let (cluster, group) = self.target.group(self.group.given()).await?;
             return self.schedule.set_up(&cluster, &group, (&self.to, self.keep), self.output).await;
         }
-        match self.every {
-            Some(interval) => repeat::every(*interval, self.metrics, &self).await,
-            None => self.back_up(&mut Attempt::default()).await,
-        }
-    }
-
-    async fn source(&self) -> Result<Source> {
-        if let Some(source) = self.files.source().await? {
-            return Ok(source);
-        }
-        let (cluster, group) = self.target.group(self.group.given()).await?;
-        let valid = group.status.as_ref().and_then(|status| ConditionType::Valid.among(&status.conditions));
-        if let Some(refused) = valid.filter(|valid| valid.status == "False") {
-            Progress::new().warn(format!(
-                "the group's resources are invalid, so a recovery will need corrected ones: {}",
-                refused.message
-            ));
-        }
-        Source::in_cluster(&cluster, &group, self.token_file.as_deref()).await
-    }
-
-    async fn back_up(&self, attempt: &mut Attempt) -> Result<()> {
-        let policy_file = self.files.policy_file();
-        let mut source = self.source().await?;
-        if self.every.is_some() {
-            attempt.seen =
-                Some(Seen { policy_file, revisions: changes::revisions(&mut source.signers).await });
-        }
-        if place::bucket_of(&self.to)?.is_none() {
-            fs::create_dir_all(&self.to)
-                .with_context(|| format!("could not create the directory {}", self.to))?;
-        }
-        let place = Place::open(&self.to, &source.name)?;
-        let (Saved { about, history, .. }, audit_entries) =
-            self.save(source, &place, attempt, &Progress::new()).await?;
-        if self.output == Output::Json {
-            let (place, history) = (place.to_string(), history.summary);
-            println!(
-                "{}",
-                json!({"place": place, "name": about.name, "history": history, "auditEntries": audit_entries})
-            );
-        }
-        Ok(())
-    }
-
-    /// Returns the backup, and the number of new entries of the audit logs.
-    async fn save(
-        &self,
-        source: Source,
-        place: &Place,
-        attempt: &mut Attempt,
-        progress: &Progress,
-    ) -> Result<(Saved, u64)> {
-        let Source { name: group, wallet, manifest, policy, mut signers } = source;
-        let members = Vec::from_iter(signers.iter().map(|signer| signer.member.clone()));
-        let names = saved::names(place).await?;
-        let earlier = earlier(&wallet, place, &names, &members, progress).await?;
-        let time = now();
-        let enough = history::members_to_ask(&wallet).min(members.len());
-        let views = group_view::of_those_who_answer(&mut signers, progress).await?;
-        for view in &views {
-            ensure!(
-                view.group == wallet.id(),
-                "{} runs another wallet than the SignerGroup describes",
-                view.member
-            );
-        }
-        let before = earlier.as_ref().map(|it| &it.about);
-        if let Some(before) = before {
-            let deliveries = signers.iter_mut().zip(&views);
-            join_all(deliveries.map(|(signer, view)| deliver(&before.stops, signer, view, progress))).await;
-        }
-        let forgotten = before.filter(|_| views.iter().all(awaits_recovery));
-        // Declared backups start by themselves wherever the SignerGroup is applied.
-        ensure!(
-            self.every.is_none() || forgotten.is_none(),
-            "every member may have lost its database, so the backups in {place} are left unchanged for `igra \
-             recover`. Run: igra recover {group} --from {}",
-            self.to
-        );
-        let known = earlier.as_ref().map(|it| &it.history);
-        let (history, told) = history::gather((wallet.id(), enough), &mut signers, known, progress).await?;
-        let halt = |it: &GroupAnswer| Some((it.member.clone(), it.halt.as_ref()?.text.clone()));
-        let is_held =
-            |it: &GroupAnswer| Hold::of(it).is_some() || Hold::AwaitsRepeatedCancels.is_only_halt_of(it);
-        let mut halts = forgotten.map(|it| it.halts.clone()).unwrap_or_default();
-        halts.extend(views.iter().filter(|it| !is_held(it)).filter_map(halt));
-        let followed = before.map(|it| (it.policies.as_slice(), it.time)).unwrap_or_default();
-        let policies = timelock::followed(&views, followed, time);
-        let files = before.map(|it| it.previous_policies.as_slice()).unwrap_or_default();
-        let previous_policies = timelock::previous_policies(&wallet, &policies, &mut signers, files).await;
-        let about = About {
-            format: saved::FORMAT,
-            name: saved::next_name(&names),
-            time,
-            cancels_until: if told.len() >= enough && forgotten.is_none() {
-                time
-            } else {
-                before.map_or(0, |it| it.cancels_until)
-            },
-            before_move: hold::all_wait(&views),
-            daa_score: views.iter().map(|it| it.virtual_daa).max().unwrap_or(0),
-            group_id: wallet.id(),
-            address: wallet.wallet().address().to_string(),
-            stops: stops(&views, earlier.as_ref(), &policy, &history)?,
-            halts,
-            policies,
-            previous_policies,
-            members,
-        };
-        let saved = Saved { about, group: manifest, policy, history };
-        attempt.has_written = true;
-        saved.write(place, async |hash| seals(&mut signers, hash).await).await?;
-        let (name, summary) = (&saved.about.name, saved.history.summary);
-        progress.done(format!(
-            "saved {place}/{name}: the resources, {}, and {} cancelled, denied or expired",
-            plural(summary.events, "final payment", "final payments"),
-            plural(summary.closed, "request that was", "requests that were")
-        ));
-        let reported = Vec::from_iter(views.iter().filter_map(|view| view.reserve.as_deref()));
-        let needed = members_needed(wallet.threshold(), wallet.quorum()).min(saved.about.members.len());
-        for address in reserves::save(place, &reported, needed).await? {
-            progress.warn(format!(
-                "skipped the descriptor of {address}, because fewer than {needed} members report that reserve"
-            ));
-        }
-        let counts = check_counts(&told, enough, progress);
-        // Only then does the new backup have all that the old ones have.
-        let replaces_old = counts.is_ok() && earlier.is_some();
-        for old in surplus(&names, self.keep, self.every.map(Into::into), time).filter(|_| replaces_old) {
-            if let Err(error) = saved::delete(place, old).await {
-                progress.warn(format!("could not delete old backups: {}", in_words(&error)));
-                break;
-            }
-        }
-        let logs =
-            join_all(signers.iter_mut().map(|signer| audit::save(place, signer, name, progress))).await;
-        let audit_entries = logs.into_iter().sum::<Result<u64>>().context("could not save all audit logs")?;
-        progress.done(format!("saved {audit_entries} new audit log entries"));
-
-        counts?;
-        let noted =
-            join_all(signers.iter_mut().map(async |it| it.call(routes::NOTE_BACKUP, &()).await)).await;
-        ensure!(
-            noted.iter().any(Result::is_ok),
-            "the backup was saved, but could not be reported to any member"
-        );
-        Ok((saved, audit_entries))
-    }
-}
-
-/// The newest backup that is undamaged.
-async fn earlier(
-    wallet: &Group,
-    place: &Place,
-    names: &[String],
-    local: &[String],
-    progress: &Progress,
-) -> Result<Option<Saved>> {
-    let address = wallet.wallet().address().to_string();
-    let members = Vec::from_iter(wallet.members().iter().map(|member| member.transport));
-    for name in names {
-        match Saved::read(place, name, Some(&address), &members).await {
-            Ok(Some((saved, _))) => {
-                let theirs = &saved.about.members;
-                let is_ours = theirs.iter().any(|member| local.contains(member));
-                ensure!(
-                    is_ours,
-                    "another cluster, which runs {}, already backs up to {place}: specify another backup \
-                     location",
-                    theirs.join(", ")
-                );
-                return Ok(Some(saved));
-            }
-            Ok(None) => {}
-            Err(error) if error.is::<Damaged>() => progress.warn(in_words(&error)),
-            Err(error) => return Err(error),
-        }
-    }
-    Ok(None)
-}
-
-/// The backups that a new one makes needless. Changes, restarts and retries come faster than the interval, so they
-/// would push out the old backups if only the number counted. So the first backup of each hour stays for its time.
-fn surplus(
-    names: &[String],
-    keep: NonZeroUsize,
-    every: Option<Duration>,
-    now: u64,
-) -> impl Iterator<Item = &String> {
-    let kept_since = every.map(|every| now.saturating_sub(every.as_secs().saturating_mul(keep.get() as u64)));
-    let period = every.map_or(1, |every| every.as_secs().clamp(1, 3_600));
-    let slot = move |at: usize| Some(saved::time_of(names.get(at)?)? / period);
-    let is_needless = move |at: &usize| {
-        kept_since.is_none() || saved::time_of(&names[*at]) <= kept_since || slot(*at) == slot(at + 1)
-    };
-    (keep.get() - 1..names.len()).filter(is_needless).map(move |at| &names[at])
-}
-
-/// Whether a member may know less than the newest backup. A backup of such members alone would hide a running timelock
-/// and the old halts from `igra recover`, and would claim to have all cancels until now.
-fn awaits_recovery(view: &GroupAnswer) -> bool {
-    let holds = [Hold::AwaitsRepeatedCancels, Hold::AfterRecovery];
-    let looks_new = view.quarantine.is_some()
-        || view.signed_policy.as_ref().is_some_and(|policy| !policy.confirmed)
-        || view.history().is_some_and(|history| !history.decided);
-    holds.iter().any(|hold| hold.is_only_halt_of(view))
-        || view.needs_confirmation()
-        || looks_new && !holds.iter().any(|hold| hold.was_lifted_at(view))
-}
-
-/// Gives a member the saved stops that it lacks. It refuses those that its policy has lifted.
-async fn deliver(saved: &[StopView], signer: &mut Signer, view: &GroupAnswer, progress: &Progress) {
-    for stop in saved.iter().filter(|stop| view.stops.iter().all(|known| known.hash != stop.hash)) {
-        let sent = signer.call(routes::RULE, &stop.ruling).await;
-        let (member, hash) = (&signer.member, stop.hash);
-        match sent {
-            Ok(_) => progress.done(format!("sent the saved veto or freeze {hash} to {member}")),
-            Err(error) if error.downcast_ref().is_some_and(is_needless_stop) => {}
-            Err(error) => {
-                progress.warn(format!(
-                    "could not send the saved veto or freeze {hash} to {member}: {}",
-                    in_words(&error)
-                ));
-                return;
-            }
-        }
-    }
-}
-
-/// The stops of the members, and those of the earlier backup that still hold.
-fn stops(
-    views: &[GroupAnswer],
-    earlier: Option<&Saved>,
-    policy: &Value,
-    history: &History,
-) -> Result<Vec<StopView>> {
-    let lists =
-        |field: &str, item: Value| policy["spec"][field].as_array().is_some_and(|list| list.contains(&item));
-    let holds = |stop: &&StopView| lists("guardians", json!(stop.by)) && !lists("lifted", json!(stop.hash));
-    let earlier = earlier.into_iter().flat_map(|saved| &saved.about.stops).filter(holds);
-    let all = earlier.chain(views.iter().flat_map(|view| &view.stops));
-    let mut all = BTreeMap::from_iter(all.map(|stop| (stop.hash, stop.clone())));
-    let ended = history.ended_among(&all.values().filter_map(|stop| stop.ruling.says.event()).collect())?;
-    all.retain(|_, stop| stop.ruling.says.event().is_none_or(|event| !ended.contains(&event)));
-    Ok(all.into_values().collect())
-}
-
-async fn seals(signers: &mut [Signer], hash: Digest) -> Result<BTreeMap<String, igra_keys::BackupSeal>> {
-    let seal = async |signer: &mut Signer| {
-        let Seal { by, signature, .. } = signer.call(routes::SEAL_BACKUP, &SealRequest::new(hash)).await?;
-        anyhow::Ok((
-            signer.member.clone(),
-            igra_keys::BackupSeal { by, signature: hex::FromHex::from_hex(signature)? },
-        ))
-    };
-    let seals = BTreeMap::from_iter(join_all(signers.iter_mut().map(seal)).await.into_iter().flatten());
-    ensure!(!seals.is_empty(), "no member signed the backup, so it cannot be used: run this command again");
-    Ok(seals)
-}
-
-/// Fails if a later run could save more. The members then do not count this backup, so their alert comes.
-fn check_counts(told: &[Option<Incomplete>], enough: usize, progress: &Progress) -> Result<()> {
-    ensure!(
-        told.len() >= enough,
-        "the backup may lack cancelled requests, because fewer than {enough} members returned their \
-         payment history"
-    );
-    let one_knows_all = told.contains(&None);
-    // A group that waits for its predecessor has paid nothing.
-    if one_knows_all || told.contains(&Some(Incomplete::Waits)) {
-        return Ok(());
-    }
-    ensure!(
-        told.contains(&Some(Incomplete::Released)),
-        "the backup may lack payments, because no member has the full payment history: see \"Backups are \
-         old\" in docs/runbook.md"
-    );
-    progress.warn(
-        "no member has the full payment history, so you may have to release the members manually after a \
-         recovery",
-    );
-    Ok(())
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn frequent_backups_do_not_push_out_the_first_of_each_hour() {
-        let names = [
-            "4-19700101T025900.000Z",
-            "3-19700101T025800.000Z",
-            "2-19700101T020000.000Z",
-            "1-19700101T010000.500Z",
-        ]
-        .map(str::to_owned);
-        let deleted = |every| {
-            String::from_iter(
-                surplus(&names, NonZeroUsize::new(2).unwrap(), every, 3 * 3_600).map(|it| &it[..1]),
-            )
-        };
-        let hours = |count: u64| Some(Duration::from_secs(count * 3_600));
-
-        assert_eq!([None, hours(1), hours(1_000)].map(deleted), ["321", "31", "3"]);
-    }
-
-    #[test]
-    fn a_member_awaits_its_recovery_from_its_first_start_until_the_cancels_are_repeated() {
-        let awaits = |view| awaits_recovery(&group_view::sample(view));
-        let halt = |text| json!({"halt": {"cause": "own_key", "text": text, "since": 1}});
-        let hash = "11".repeat(32);
-        let policy = |confirmed| json!({"signedPolicy": {"owners": hash, "hash": hash, "serial": 1, "signedBy": [], "readable": true, "confirmed": confirmed}});
-
-        assert!(awaits(json!({"history": {"decided": false, "moved": false}})) && awaits(policy(false)));
-        assert!(awaits(halt(
-            "console: repeat the cancels and stops since the backup, and run igra recover again"
-        )));
-        assert!(!awaits(halt("console: maintenance")) && !awaits(policy(true)));
-    }
-
-    #[test]
-    fn a_backup_counts_only_if_a_later_run_could_not_save_more() {
-        use igra_core::Incomplete::{Assumed, Gap, Released};
-        let counts = |told: &[_]| check_counts(told, 2, &Progress::new()).is_ok();
-
-        assert!(counts(&[Some(Gap), None]) && counts(&[Some(Released), Some(Gap)]));
-        assert!(!counts(&[None]) && !counts(&[Some(Gap), Some(Assumed)]));
+        let Self { group, to, keep, token_file, every, metrics, schedule: _, files, target, output } = self;
+        let files = Files { config: files.config, policy: files.policy, urls: files.urls };
+        let every = every.map(Into::into);
+        Job { group, target, token_file, files, to, keep, every, metrics, output }.run().await
     }
 }

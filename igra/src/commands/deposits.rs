@@ -5,7 +5,6 @@ mod address;
 mod forward;
 mod list;
 mod rescue;
-mod waiting;
 
 use anyhow::Result;
 use clap::Subcommand;

@@ -1,59 +1,21 @@
-//! `igra relay`: reads Hyperlane messages from an EVM chain, proves each by its validators' checkpoints, and delivers it
-//! to the group until it is paid.
-//!
-//! It holds no key, and members verify all that it sends. But they do not ask the origin, and validators sign before a
-//! message is final. So the relay delivers only what is deep enough, and stops if a reorganisation may have gone deeper.
-//! A member may be dishonest, so the relay believes only what enough of them say, or what validators have signed: see
-//! `trust` and `confirm`.
+//! `igra relay`: delivers Hyperlane messages from an EVM chain to the group, or lists those that are waiting.
 
-mod admin;
-mod checkpoints;
-mod compare;
-mod confirm;
-mod deliver;
-mod grace;
-mod leaves;
-mod members;
-mod origin;
-mod outcome;
-mod scan;
-mod state;
-mod takeover;
-mod tally;
-mod trust;
+use std::{net::SocketAddr, num::NonZeroU32, path::PathBuf};
 
-use std::{collections::BTreeSet, mem, net::SocketAddr, num::NonZeroU32, path::PathBuf, time::Duration};
-
-use anyhow::{Context, Result, ensure};
+use anyhow::{Result, ensure};
 use clap::Args;
-use futures::future::join_all;
 use igra_config::HexBytes;
-use igra_events::hyperlane;
-use tokio::{
-    signal::unix::{SignalKind, signal},
-    time::{Instant, sleep},
-};
 
-use self::{
-    admin::{Admin, Trouble},
-    checkpoints::{Location, without_password},
-    compare::{Hearing, Standing},
-    confirm::Inquiry,
-    deliver::{Courier, Round},
-    members::Members,
-    origin::Origin,
-    scan::{Depth, Scanner},
-    state::{Route, State, StateFile},
-    trust::Trust,
-};
 use crate::{
     connect::urls::CompanionUrlFlags,
-    terminal::{Output, Progress, in_words},
+    jobs::relay::{
+        Job,
+        scan::Depth,
+        state::{self, Route},
+    },
+    terminal::Output,
     web,
 };
-
-/// Members are not asked again about compared nonces, so an unconfirmed report may come only once. Its alert lasts this long.
-const UNCONFIRMED_FOR: Duration = Duration::from_secs(3_600);
 
 pub const EXAMPLES: &str = "Examples:
   ORIGIN_RPC=https://… igra relay --state relay.json --from-block 1200000 \\
@@ -132,39 +94,11 @@ struct Reading {
     depth: Option<u64>,
 }
 
-/// A relay that runs.
-struct Running {
-    file: StateFile,
-    state: State,
-    scanner: Scanner,
-    locations: Vec<Location>,
-    courier: Courier,
-    members: Members,
-    requires_proofs: bool,
-    admin: Admin,
-    /// The last reports without a valid proof, and their time.
-    unconfirmed: Option<(Instant, String)>,
-    /// Why the last try of a message has failed.
-    undelivered: Option<String>,
-    /// Why the last comparison keeps the relay from delivering.
-    doubt: Option<String>,
-}
-
 impl Relay {
     pub async fn run(self) -> Result<()> {
         let Some(reading) = self.reading.as_ref().filter(|_| !self.list) else {
             return state::print(&self.state, self.output);
         };
-        let mut running = self.start(reading).await?;
-        let mut terminated = signal(SignalKind::terminate())?;
-        // The state is written whole or not at all, so any moment is good for the end.
-        tokio::select! {
-            failed = running.go_on(self.poll.into()) => failed,
-            _ = terminated.recv() => Ok(()),
-        }
-    }
-
-    async fn start(&self, reading: &Reading) -> Result<Running> {
         let Reading { mailbox, tree_hook, sender, destination, from_block, depth } = *reading;
         let gets_credentials = |place: &&String| place.starts_with("s3://") && web::has_s3_credentials();
         (self.urls.allowed().s3())
@@ -178,184 +112,21 @@ impl Relay {
         let depth = Depth { blocks, finalized: depth.is_none() };
         let urls = self.urls.resolve()?;
         ensure!(urls.are_given(), "specify each member's API with --url");
-        let url =
-            std::env::var("ORIGIN_RPC").context("set ORIGIN_RPC to the URL of a node of the origin chain")?;
-        let origin = Origin::new(&url, self.calls_per_second)?;
-        let locations = self.checkpoints.iter().map(|place| Location::open(place)).collect::<Result<_>>()?;
-        let token = urls.access().map(|access| access.token()).transpose()?;
-        let route = Route { mailbox, tree_hook, sender, destination };
-        let (file, mut state) = StateFile::open(&self.state, route, from_block)?;
-        if let Some(nonce) = self.unpaid_from.or(self.urls.allowed().greatest("unpaidFrom")) {
-            state.takeover.get_or_insert(state::Takeover::new(0)).confirmed = Some(nonce);
-        }
-        Ok(Running {
-            file,
-            state,
-            scanner: Scanner::new(origin, from_block, depth, self.max_blocks.get().into()),
-            locations,
-            courier: Courier::new(self.dismiss.clone()),
-            admin: Admin::start(self.metrics).await?,
-            members: Members::new(urls, token),
-            requires_proofs: self.require_proofs,
-            unconfirmed: None,
-            undelivered: None,
-            doubt: None,
-        })
-    }
-}
-
-impl Running {
-    /// Ends only if the state cannot be written.
-    async fn go_on(&mut self, poll: Duration) -> Result<()> {
-        Progress::new().done(format!("reading the origin chain from block {}", self.state.next_block));
-        loop {
-            let has_more = self.round().await;
-            self.file.save(&self.state)?;
-            self.admin.show(&self.state, &self.scanner);
-            if !has_more {
-                sleep(poll).await;
-            }
-        }
-    }
-
-    /// Returns whether more work is due at once. Nothing is delivered unless this round has shown that the origin still
-    /// has the blocks that were read, and the messages that the group has.
-    async fn round(&mut self) -> bool {
-        let read = self.read().await;
-        let cause =
-            |trouble| read.as_ref().err().filter(|(it, _)| *it == trouble).map(|(_, error)| in_words(error));
-        self.admin.note(Trouble::Reorganisation, cause(Trouble::Reorganisation).or(self.doubt.clone()));
-        self.admin.note(Trouble::Origin, cause(Trouble::Origin));
-        let open = read.as_ref().ok().and_then(|(_, hearing, _)| hearing.open).map(|message| {
-            format!(
-                "too few members respond to rule out the reported message {}, or the state has no room for it",
-                message.id
-            )
-        });
-        self.admin.note(Trouble::Members, cause(Trouble::Members).or(open).or(self.undelivered.clone()));
-        self.unconfirmed.take_if(|(reported, _)| reported.elapsed() > UNCONFIRMED_FOR);
-        self.admin.note(Trouble::Unconfirmed, self.unconfirmed.clone().map(|(_, reports)| reports));
-        let Ok((has_more_blocks, hearing, trust)) = read else { return false };
-        let has_more_messages = self.deliver(&hearing, trust).await;
-        self.admin.note(Trouble::Member, self.members.failures());
-        has_more_blocks || has_more_messages
-    }
-
-    /// Reads the next blocks, and compares their messages with the group's. Returns also whether more blocks can be read.
-    async fn read(&mut self) -> Result<(bool, Hearing, Trust), (Trouble, anyhow::Error)> {
-        let of_origin = |error: anyhow::Error| match error.is::<scan::Undone>() {
-            true => (Trouble::Reorganisation, error),
-            false => (Trouble::Origin, error),
+        let job = Job {
+            state: self.state,
+            route: Route { mailbox, tree_hook, sender, destination },
+            from_block,
+            depth,
+            checkpoints: self.checkpoints,
+            urls,
+            calls_per_second: self.calls_per_second,
+            max_blocks: self.max_blocks,
+            poll: self.poll.into(),
+            dismiss: self.dismiss,
+            unpaid_from: self.unpaid_from.or(self.urls.allowed().greatest("unpaidFrom")),
+            require_proofs: self.require_proofs,
+            metrics: self.metrics,
         };
-        self.state.has_searched = false;
-        let Route { sender, destination, .. } = self.state.route;
-        let origin = self.scanner.domain(self.state.route).await.map_err(of_origin)?;
-        // Reading gets as much time as the members took, or a slow one could keep the relay behind the chain.
-        let until = Instant::now() + self.members.waited();
-        let mut has_more = self.scanner.next(&mut self.state).await.map_err(of_origin)?;
-        while has_more && Instant::now() < until {
-            has_more = self.scanner.next(&mut self.state).await.map_err(of_origin)?;
-        }
-        let held = takeover::check(&mut self.state, |block| self.scanner.time_of(block)).await;
-        self.admin.note(Trouble::Takeover, held.map_err(of_origin)?);
-        let has_read_all = self.scanner.behind(&self.state) == 0;
-        let hearing = self.hear(hyperlane::Route { origin, sender, destination }, has_read_all).await;
-        let (hearing, trust) = hearing.map_err(|error| (Trouble::Members, error))?;
-        hearing.note(&self.courier.dismissed, &mut self.state);
-        self.doubt = compare::doubt(&self.state).map(|doubt| doubt.to_string());
-        let shallow = self.scanner.look_ahead(&self.state).await.map_err(of_origin)?;
-        self.state.unfound.retain(|message| !shallow.contains(message));
-        self.state.has_searched = has_read_all && hearing.is_complete(&self.state);
-        Ok((has_more, hearing, trust))
+        job.run().await
     }
-
-    /// Asks the members which messages they have taken.
-    async fn hear(&mut self, route: hyperlane::Route, has_read_all: bool) -> Result<(Hearing, Trust)> {
-        let from = self.state.uncompared.as_ref().map_or(u32::MAX, |nonces| nonces.start);
-        let (reports, trust) = self.members.reports(route, from, has_read_all).await?;
-        let inquiry = Inquiry {
-            route,
-            trust,
-            dismissed: &self.courier.dismissed,
-            requires_proofs: self.requires_proofs,
-            now: Instant::now(),
-        };
-        let (hearing, unconfirmed) = inquiry.hear(&reports, &mut self.members, &mut self.state).await;
-        let lines = Vec::from_iter(
-            unconfirmed.iter().map(|it| format!("{} {}", self.members.name(it.place), it.value)),
-        );
-        if !lines.is_empty() {
-            self.unconfirmed = Some((Instant::now(), lines.join("; ")));
-        }
-        Ok((hearing, trust))
-    }
-
-    /// Returns whether more messages are due at once.
-    async fn deliver(&mut self, hearing: &Hearing, trust: Trust) -> bool {
-        let unfound = match hearing.standing(&self.state) {
-            Standing::Level => None,
-            Standing::Behind(unfound) => Some(unfound),
-            Standing::Unfinished => return hearing.open.is_none(),
-        };
-        let usable = look_for_flags(&self.locations, &mut self.state, &mut self.admin).await;
-        if !self.state.flagged.is_empty() {
-            return false;
-        }
-        let round = Round { members: &mut self.members, trust, unfound, locations: &usable };
-        let delivered = self.courier.deliver_due(round, &mut self.state, &self.admin).await;
-        // A round without a try shows nothing about the members.
-        if !matches!(delivered, Ok(0)) {
-            self.undelivered = delivered.as_ref().err().map(in_words);
-        }
-        delivered.is_ok_and(|tried| tried == deliver::AT_ONCE)
-    }
-}
-
-/// Notes which places have a flag, and returns those that answer.
-async fn look_for_flags<'a>(
-    locations: &'a [Location],
-    state: &mut State,
-    admin: &mut Admin,
-) -> Vec<&'a Location> {
-    let leaf = state.last_leaf.map(|(index, _)| index);
-    let before =
-        BTreeSet::from_iter(mem::take(&mut state.flagged).iter().map(|place| without_password(place)));
-    let looks = locations.iter().map(|location| {
-        let had_flag = before.contains(&location.to_string());
-        async move {
-            match location.has_flag(leaf).await {
-                // Access may have returned between the request for the flag and that for another file.
-                Ok(false) if had_flag => location.has_flag(leaf).await,
-                flag => flag,
-            }
-        }
-    });
-    let flags = join_all(looks).await;
-    let (mut usable, mut failed) = (Vec::new(), None);
-    for (location, flag) in locations.iter().zip(flags) {
-        let place = location.to_string();
-        // A place that does not answer has not taken its flag back.
-        let has_flag = flag.as_ref().map_or(before.contains(&place), |flag| *flag);
-        state.flagged.extend(has_flag.then_some(place));
-        match flag {
-            Ok(_) => usable.push(location),
-            Err(error) => failed = Some(in_words(&error)),
-        }
-    }
-    let (full, empty): (Vec<_>, Vec<_>) = locations.iter().partition(|place| place.has_checkpoints());
-    let empty = empty.first().filter(|_| !full.is_empty()).map(|place| {
-        format!(
-            "no checkpoint was found at {place}, so a report of a reorganisation there could be missed too: \
-             check the location"
-        )
-    });
-    let flagged = state.flagged.first();
-    admin.note(
-        Trouble::Flag,
-        flagged.map(|place| {
-            format!("{place} has reorg_flag.json or gcsReorgFlagKey: its validator saw a reorganisation")
-        }),
-    );
-    admin.note(Trouble::Validator, failed.or(empty));
-    usable
 }

@@ -1,13 +1,11 @@
 //! `igra reserve`: the commands for a reserve, from which the chain lets only a share reach the group in each window.
 
-mod balances;
 mod block_rate;
 mod describe;
 mod descriptor;
 mod file;
 mod funds;
 mod group;
-mod key;
 mod lock;
 mod new;
 mod refill;

@@ -69,25 +69,34 @@ fn the_edges_of_the_signer_know_neither_its_loop_nor_its_start() {
 }
 
 #[test]
-fn nothing_in_igra_uses_a_command() {
+fn nothing_in_igra_uses_a_command_and_only_commands_use_a_job() {
     let imports = of("igra");
     let shared = [
         "approvals",
         "backup",
         "cluster",
         "connect",
+        "deposits",
+        "file",
         "kaspad",
         "keys",
+        "members",
         "offline",
         "payments",
         "policy",
-        "service",
+        "replacement",
+        "reserve",
         "terminal",
         "wallet",
         "web",
     ];
+    let mut between_jobs = between_children(&imports, "jobs");
+    between_jobs.retain(|import| {
+        !["jobs::health", "jobs::run", "jobs::troubles"].iter().any(|it| import.ends_with(it))
+    });
 
-    assert_eq!(upward(&imports, &[&shared, &["commands"]]), NONE);
+    assert_eq!(between_jobs, NONE);
+    assert_eq!(upward(&imports, &[&shared, &["jobs"], &["commands"]]), NONE);
     assert_eq!(between_children(&imports, "commands"), NONE);
 }
 

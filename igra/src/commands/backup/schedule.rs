@@ -19,10 +19,10 @@ use kube::{
 use serde_json::{Value, json};
 use zeroize::Zeroizing;
 
-use super::LONGEST_RUN;
 use crate::{
     backup::bucket_of,
     cluster::Cluster,
+    jobs::backup::LONGEST_RUN,
     keys::{Tokens, card::token_entry},
     terminal::{Output, Progress},
 };

@@ -11,11 +11,16 @@ use igra_scripts::deposit::{Account, Deposits, MINIMUM};
 use igra_tx::Coin;
 use serde::Serialize;
 
-use super::{
-    accounts::{Accounts, with_margin},
-    waiting::{ForwardDepths, State},
+use super::accounts::Accounts;
+use crate::{
+    deposits::{
+        waiting::{ForwardDepths, State},
+        with_margin,
+    },
+    kaspad::NodeFlags,
+    terminal::Output,
+    wallet::WalletFlags,
 };
-use crate::{kaspad::NodeFlags, terminal::Output, wallet::WalletFlags};
 
 pub const EXAMPLES: &str = "Examples:
   igra deposits list 42 --config group.yaml --node grpc://localhost:16110

@@ -15,10 +15,11 @@ use igra_tx::FeeRate;
 use serde_json::json;
 
 use self::race::{Race, Round};
-use super::{describe, file::DescriptorFlag, funds::Funds, key::Key};
+use super::{describe, file::DescriptorFlag, funds::Funds};
 use crate::{
     kaspad::{FeeRateFlag, Kaspad, NodeFlags},
     offline::summary::sum,
+    reserve::key::Key,
     terminal::{Output, Progress, confirm, in_words},
 };
 

@@ -9,9 +9,10 @@ use igra_scripts::reserve::{Reserve, Transfer, TransferError};
 use igra_tx::{Coin, kaspa};
 use serde_json::json;
 
-use super::{balances::Balances, describe, file::DescriptorFlag, key::Key};
+use super::{describe, file::DescriptorFlag};
 use crate::{
     kaspad::{FeeRateFlag, Kaspad, NodeFlags},
+    reserve::{balances::Balances, key::Key},
     terminal::{Output, Progress, confirm},
 };
 

@@ -1,28 +1,13 @@
 //! `igra reserve run`: keeps the group's balance between the policy's marks, with refills from the reserve and by returning
 //! a surplus.
-//!
-//! The job stores nothing. It reads balances from its own Kaspa node, and everything else from several members that agree.
-//!
-//! `agreement`, `decide`, `mempool` and `surplus` decide. `job`, `members` and `admin` do the I/O.
-
-mod admin;
-mod agreement;
-mod decide;
-mod job;
-mod members;
-mod mempool;
-mod surplus;
 
 use std::{net::SocketAddr, path::PathBuf};
 
-use anyhow::{Result, ensure};
+use anyhow::Result;
 use clap::Args;
-use tokio::signal::unix::{SignalKind, signal};
 
-use self::{admin::Admin, job::Job};
-use super::key::Key;
 use crate::{
-    connect::urls::CompanionUrlFlags, kaspad::NodeFlags, service::members::Members, wallet::WalletFlags,
+    connect::urls::CompanionUrlFlags, jobs::refill, kaspad::NodeFlags, reserve::key::Key, wallet::WalletFlags,
 };
 
 pub const EXAMPLES: &str = "Examples:
@@ -54,18 +39,6 @@ pub struct Run {
 impl Run {
     pub async fn run(self) -> Result<()> {
         let (urls, key, group) = (self.urls.resolve()?, Key::read(&self.key)?, self.wallet.group().await?);
-        let mut terminated = signal(SignalKind::terminate())?;
-        let quorum = group.quorum().get().into();
-        ensure!(
-            urls.url.len() >= quorum,
-            "pass --url once for each member, and for at least {quorum}: behind one load balancer, a dishonest member \
-             could pose as several"
-        );
-        let members = Members::find(urls, quorum, "job", "agree on the reserve").await?;
-        let job = Job::new(group, key, Admin::start(self.metrics).await?);
-        tokio::select! {
-            never = job.run(&self.kaspad, members) => match never {},
-            _ = terminated.recv() => Ok(()),
-        }
+        refill::run(group, key, &self.kaspad, urls, self.metrics).await
     }
 }

@@ -6,9 +6,10 @@ use anyhow::{Context, Result, ensure};
 use clap::Args;
 use igra_group::Sompi;
 
-use super::{describe, file::DescriptorFlag, key::Key, rehearsal, review};
+use super::{describe, file::DescriptorFlag, rehearsal, review};
 use crate::{
     offline::{self, summary::sum, terms::Terms},
+    reserve::key::Key,
     terminal::{Output, confirm},
 };
 

@@ -14,8 +14,9 @@ use igra_scripts::reserve::{Reserve, Transfer};
 use igra_tx::{FeeRate, Outpoint, TransactionId, kaspa};
 
 use crate::{
-    commands::reserve::{describe, funds::Funds, key::Key},
+    commands::reserve::{describe, funds::Funds},
     kaspad::{FeeRateFlag, IN_FLIGHT, Kaspad, Submitted},
+    reserve::key::Key,
     terminal::Progress,
 };
 

@@ -1,0 +1,47 @@
+//! Notices the changes that a backup should have at once: cancels, vetoes, freezes, halts and policies.
+
+use std::{collections::BTreeSet, time::Duration};
+
+use futures::future::join_all;
+use igra_api::routes;
+use tokio::time::{sleep, timeout};
+
+use super::Job;
+use crate::connect::Signer;
+
+const EVERY: Duration = Duration::from_secs(2);
+/// One member that hangs must not hide a change at the others.
+const PATIENCE: Duration = Duration::from_secs(3);
+
+/// The state of the group just before a backup read it.
+pub struct Seen {
+    /// A mounted file may change later than the members' policy.
+    pub policy_file: Option<Vec<u8>>,
+    pub revisions: BTreeSet<(String, Option<String>)>,
+}
+
+/// The name and the revision of each member that responds. Older signers report no revision.
+pub async fn revisions(signers: &mut [Signer]) -> BTreeSet<(String, Option<String>)> {
+    let ask = async |signer: &mut Signer| {
+        let last = timeout(PATIENCE, signer.call(routes::LAST_BACKUP, &())).await.ok()?.ok()?;
+        Some((signer.member.clone(), last.revision))
+    };
+    join_all(signers.iter_mut().map(ask)).await.into_iter().flatten().collect()
+}
+
+impl Seen {
+    pub async fn until_outdated(&self, job: &Job) {
+        let mut signers = Vec::new();
+        loop {
+            let found = revisions(&mut signers).await;
+            if !found.is_subset(&self.revisions) || job.files.policy_file() != self.policy_file {
+                return;
+            }
+            // This also picks up a new token or certificate.
+            if found.is_empty() {
+                signers = job.source().await.map(|source| source.signers).unwrap_or_default();
+            }
+            sleep(EVERY).await;
+        }
+    }
+}

@@ -1,0 +1,44 @@
+//! The refill job keeps the group's balance between the policy's marks.
+//!
+//! The job stores nothing. It reads balances from its own Kaspa node, and everything else from several members that agree.
+//!
+//! `agreement`, `decide`, `mempool` and `surplus` decide. `job`, `members` and `admin` do the I/O.
+
+mod admin;
+mod agreement;
+mod decide;
+mod job;
+mod members;
+mod mempool;
+mod surplus;
+
+use std::net::SocketAddr;
+
+use anyhow::{Result, ensure};
+use igra_group::Group;
+use tokio::signal::unix::{SignalKind, signal};
+
+use self::{admin::Admin, job::Job};
+use crate::{connect::UrlFlags, kaspad::NodeFlags, members::pool::Members, reserve::key::Key};
+
+pub async fn run(
+    group: Group,
+    key: Key,
+    kaspad: &NodeFlags,
+    urls: UrlFlags,
+    metrics: Option<SocketAddr>,
+) -> Result<()> {
+    let mut terminated = signal(SignalKind::terminate())?;
+    let quorum = group.quorum().get().into();
+    ensure!(
+        urls.url.len() >= quorum,
+        "pass --url once for each member, and for at least {quorum}: behind one load balancer, a dishonest member \
+         could pose as several"
+    );
+    let members = Members::find(urls, quorum, "job", "agree on the reserve").await?;
+    let job = Job::new(group, key, Admin::start(metrics).await?);
+    tokio::select! {
+        never = job.run(kaspad, members) => match never {},
+        _ = terminated.recv() => Ok(()),
+    }
+}

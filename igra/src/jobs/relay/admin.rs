@@ -1,0 +1,180 @@
+//! Shows how a relay is: as metrics and probes, and as one line of its log whenever a trouble begins, changes or ends.
+
+use std::{collections::BTreeMap, mem, net::SocketAddr, num::NonZeroU32};
+
+use anyhow::Result;
+use governor::{DefaultDirectRateLimiter, Quota, RateLimiter};
+use prometheus::{
+    IntCounterVec, IntGauge, IntGaugeVec, Opts, Registry, register_int_counter_vec_with_registry,
+    register_int_gauge_vec_with_registry, register_int_gauge_with_registry,
+};
+
+use super::{
+    scan::Scanner,
+    state::{Pending, State, Waits},
+};
+use crate::{
+    jobs::health::{self, Failure},
+    terminal::Progress,
+};
+
+/// With any but `Validator`, `Member` and `Unconfirmed`, nothing is delivered.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Trouble {
+    Origin,
+    Reorganisation,
+    Flag,
+    Validator,
+    Member,
+    Members,
+    Unconfirmed,
+    Takeover,
+}
+
+/// The alerts in `manifests/monitoring/rules.yaml` match these labels, and those of [`WAITS`].
+const TROUBLES: [(Trouble, &str); 8] = [
+    (Trouble::Origin, "origin"),
+    (Trouble::Reorganisation, "reorganisation"),
+    (Trouble::Flag, "flag"),
+    (Trouble::Validator, "validator"),
+    (Trouble::Member, "member"),
+    (Trouble::Members, "members"),
+    (Trouble::Unconfirmed, "unconfirmed"),
+    (Trouble::Takeover, "takeover"),
+];
+const WAITS: [(Option<Waits>, &str); 7] = [
+    (None, "new"),
+    (Some(Waits::Origin), "origin"),
+    (Some(Waits::Confirmation), "confirmation"),
+    (Some(Waits::Validators), "validators"),
+    (Some(Waits::Payment), "payment"),
+    (Some(Waits::Finality), "finality"),
+    (Some(Waits::Unpayable), "unpayable"),
+];
+
+/// A member can change the cause of a trouble in every round. After this many lines, the log gets one a minute about it.
+const BURST: NonZeroU32 = NonZeroU32::new(60).expect("60 is not 0");
+
+const PAUSED: &str = "deliveries are paused";
+
+pub struct Admin {
+    troubles: BTreeMap<Trouble, Course>,
+    failure: Failure,
+    trouble: IntGaugeVec,
+    messages: IntGaugeVec,
+    ended: IntCounterVec,
+    behind: IntGauge,
+    oldest: IntGauge,
+    head: IntGauge,
+}
+
+/// How one kind of trouble stands.
+struct Course {
+    cause: Option<String>,
+    /// The cause that the log shows.
+    logged: Option<String>,
+    lines: DefaultDirectRateLimiter,
+}
+
+impl Trouble {
+    fn result(self) -> &'static str {
+        match self {
+            Self::Validator => "continuing without a validator",
+            Self::Member => "continuing without a member",
+            Self::Unconfirmed => "unconfirmed report",
+            Self::Origin | Self::Reorganisation | Self::Flag | Self::Members | Self::Takeover => PAUSED,
+        }
+    }
+}
+
+impl Admin {
+    pub async fn start(listen: Option<SocketAddr>) -> Result<Self> {
+        let opts = |name: &str, help: &str| Opts::new(format!("igra_relay_{name}"), help);
+        let registry = Registry::new();
+        let gauge = |name, help| register_int_gauge_with_registry!(opts(name, help), registry);
+        let gauges =
+            |name, help, label| register_int_gauge_vec_with_registry!(opts(name, help), &[label], registry);
+        let ended = opts("ended_total", "Messages that the relayer has finished processing, by result.");
+        Ok(Self {
+            failure: health::serve(listen, registry.clone(), "the origin chain has not been read yet")
+                .await?,
+            troubles: BTreeMap::new(),
+            trouble: gauges("trouble", "1 while the relayer has a problem of this kind.", "kind")?,
+            messages: gauges("messages", "Messages that are not final, by what they wait for.", "state")?,
+            ended: register_int_counter_vec_with_registry!(ended, &["result"], registry)?,
+            behind: gauge("blocks_behind", "Blocks that are deep enough and not read yet.")?,
+            oldest: gauge(
+                "oldest_timestamp_seconds",
+                "When the relayer found the oldest payable message that is not settled, or 0.",
+            )?,
+            head: gauge(
+                "head_timestamp_seconds",
+                "The timestamp of the origin chain's newest block when a block last reached the required \
+                 depth, or 0.",
+            )?,
+        })
+    }
+
+    /// Notes that a trouble has this cause now, or is over.
+    pub fn note(&mut self, trouble: Trouble, cause: Option<String>) {
+        let course = self.troubles.entry(trouble).or_insert_with(Course::new);
+        let Some(before) = course.change(cause.clone()) else { return };
+        let result = trouble.result();
+        match cause {
+            Some(cause) => Progress::new().warn(format!("{result}: {cause}")),
+            None => Progress::new().done(format!("resolved: {before}")),
+        }
+    }
+
+    pub fn count(&self, result: &str) {
+        self.ended.with_label_values(&[result]).inc();
+    }
+
+    pub fn show(&self, state: &State, scanner: &Scanner) {
+        let mut pausing = self.troubles.iter().filter(|(trouble, _)| trouble.result() == PAUSED);
+        let cause = pausing.find_map(|(_, course)| course.cause.as_ref());
+        self.failure.send_replace(cause.map(|cause| format!("{PAUSED}: {cause}")));
+        for (trouble, kind) in TROUBLES {
+            let is_present = self.troubles.get(&trouble).is_some_and(|course| course.cause.is_some());
+            self.trouble.with_label_values(&[kind]).set(is_present.into());
+        }
+        for (waits, label) in WAITS {
+            let count = state.messages.values().filter(|message| message.waits == waits).count();
+            self.messages.with_label_values(&[label]).set(count as i64);
+        }
+        let is_due = |message: &&Pending| !matches!(message.waits, Some(Waits::Finality | Waits::Unpayable));
+        let oldest = state.messages.values().filter(is_due).map(|message| message.found).min();
+        self.oldest.set(oldest.unwrap_or(0).cast_signed());
+        self.behind.set(scanner.behind(state).cast_signed());
+        self.head.set(scanner.head_time.cast_signed());
+    }
+}
+
+impl Course {
+    fn new() -> Self {
+        let lines = RateLimiter::direct(Quota::per_minute(NonZeroU32::MIN).allow_burst(BURST));
+        Self { cause: None, logged: None, lines }
+    }
+
+    /// If the log gets a line, returns the cause that it has shown until now.
+    fn change(&mut self, cause: Option<String>) -> Option<String> {
+        self.cause.clone_from(&cause);
+        let is_news = cause != self.logged && self.lines.check().is_ok();
+        is_news.then(|| mem::replace(&mut self.logged, cause).unwrap_or_default())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_cause_that_keeps_changing_does_not_flood_the_log_and_the_metric_stays_right() {
+        let mut course = Course::new();
+
+        let lines = (0..10_000).filter_map(|round: u32| course.change(Some(round.to_string()))).count();
+        course.change(None);
+
+        assert!((60..100).contains(&lines) && course.cause.is_none(), "{lines}");
+    }
+}

@@ -1,0 +1,212 @@
+//! Decides which reports of unknown messages count.
+//!
+//! A single honest member may have a message that the others have missed or lost, and can still pass it on. Counting cannot
+//! tell that member from a dishonest one, so it must show the validators' signatures.
+
+use std::collections::BTreeSet;
+
+use igra_api::{
+    ErrorCode, Refusal,
+    rpc::{self, ByMessage, ByMessageId},
+};
+use igra_config::HexBytes;
+use igra_events::{
+    Bytes,
+    hyperlane::{Delivery, Message, Numbered, Route},
+};
+use tokio::time::Instant;
+
+use super::{
+    compare::{Hearing, MAX_UNFOUND, Report},
+    members::Ask,
+    state::State,
+};
+use crate::members::trust::{Reply, Trust, count, count_ok};
+
+/// A member is asked for further proofs only if this many were valid.
+const AT_ONCE: usize = 32;
+
+type Keys = BTreeSet<HexBytes<20>>;
+
+/// What the reports of one round are judged by.
+#[derive(Clone, Copy)]
+pub struct Inquiry<'a> {
+    pub route: Route,
+    pub trust: Trust,
+    pub dismissed: &'a [HexBytes<32>],
+    /// Whether every member can show proofs. Only the administrator knows: a dishonest member can pose as an older signer.
+    pub requires_proofs: bool,
+    pub now: Instant,
+}
+
+/// The first message of a member that lacks a valid proof.
+#[derive(Debug, thiserror::Error)]
+#[error(
+    "reports the message {} with the nonce {}, which the relayer has not found on the origin chain, but {flaw}",
+    .message.id,
+    .message.nonce
+)]
+pub struct Unconfirmed {
+    message: Numbered,
+    flaw: Flaw,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+enum Flaw {
+    #[error("has no valid proof of it")]
+    Unproven,
+    #[error("does not respond to the request for its proof")]
+    Unanswered,
+    #[error("too few members respond to check its proof")]
+    Undecided,
+    #[error("says that its signer is too old to prove it")]
+    TooOld,
+}
+
+/// A delivery that has the reported id and nonce, and the relay's route.
+struct Proof {
+    claim: Numbered,
+    /// The message without its body. A huge body could make the other members break the connection.
+    header: Bytes,
+    signers: Keys,
+}
+
+impl Inquiry<'_> {
+    /// Returns also the reports that deserve an alert.
+    pub async fn hear(
+        &self,
+        reports: &[Reply<Report>],
+        members: &mut impl Ask,
+        state: &mut State,
+    ) -> (Hearing, Vec<Reply<Unconfirmed>>) {
+        let Some(nonces) = state.uncompared.clone() else { return (Hearing::default(), Vec::new()) };
+        let mut accepted = BTreeSet::<Numbered>::new();
+        let (mut credible, mut unconfirmed) = (Vec::new(), Vec::new());
+        let (mut open, mut ignored) = (Vec::<Numbered>::new(), Vec::<Numbered>::new());
+        for report in reports {
+            state.grace.end(report.place);
+            let mut claims = report.value.unknown(self.dismissed, state);
+            let is_shared = |it: &Numbered| count(reports, |other| other.has(it)) >= self.trust.witnesses();
+            accepted.extend(claims.iter().copied().filter(is_shared));
+            claims.retain(|it| !accepted.contains(it));
+            let mut flaw = None;
+            for batch in claims.chunks(AT_ONCE) {
+                flaw = self.check(report.place, batch, members, &mut state.validators, &mut accepted).await;
+                if flaw.is_some() {
+                    break;
+                }
+            }
+            let (proven, rest): (Vec<Numbered>, Vec<Numbered>) =
+                claims.into_iter().partition(|it| accepted.contains(it));
+            let Some((flaw, message)) = flaw.zip(rest.first().copied()) else {
+                credible.push(report.with(report.value.cut));
+                continue;
+            };
+            // A proven message that the origin lacks stops the relay anyway, so its member gains nothing by further lies.
+            // But an honest member may have failed halfway, and may not return.
+            let is_believed = proven.iter().any(|it| nonces.contains(&it.nonce))
+                || flaw == Flaw::TooOld && self.has_old_signers(message, members).await;
+            if is_believed {
+                let room = MAX_UNFOUND.saturating_sub(state.unfound.len() + accepted.len());
+                accepted.extend(rest.iter().copied().take(room));
+                open.extend(rest.get(room).copied());
+                credible.push(report.with(report.value.cut));
+            } else if flaw == Flaw::Undecided {
+                open.push(message);
+            } else {
+                if flaw == Flaw::Unanswered {
+                    state.grace.begin(report.place, message, self.now);
+                }
+                ignored.push(message);
+            }
+            if !is_believed || message.nonce < nonces.end {
+                unconfirmed.push(report.with(Unconfirmed { message, flaw }));
+            }
+        }
+        open.extend(state.grace.awaited(self.now).filter(|it| !state.messages.contains_key(&it.id)));
+        // An ignored member counts as absent.
+        if count(&credible, |_| true) < self.trust.needed() {
+            open.extend(ignored);
+        }
+        let cut = credible.iter().filter_map(|it| it.value).min();
+        (Hearing { accepted, cut, open: open.into_iter().min() }, unconfirmed)
+    }
+
+    /// Asks a member for its proofs, and accepts the messages that are real. None if all of them are.
+    async fn check(
+        &self,
+        place: usize,
+        claims: &[Numbered],
+        members: &mut impl Ask,
+        validators: &mut Keys,
+        accepted: &mut BTreeSet<Numbered>,
+    ) -> Option<Flaw> {
+        let replies =
+            members.ask(&rpc::PROOF, |at| if at == place { by_id(claims) } else { Vec::new() }).await;
+        if claims.iter().any(|claim| too_old(replies.of(claim)) > 0) {
+            return Some(Flaw::TooOld);
+        }
+        let proofs = claims.iter().filter_map(|claim| {
+            Proof::read(*claim, self.route, replies.of(claim).first()?.value.as_ref().ok()?)
+        });
+        let (signed, doubtful): (Vec<Proof>, Vec<Proof>) = proofs.partition(|it| it.is_signed_by(validators));
+        accepted.extend(signed.iter().map(|it| it.claim));
+
+        let by_header = |_: usize| {
+            Vec::from_iter(doubtful.iter().map(|it| (it.claim, ByMessage::new(it.header.clone()))))
+        };
+        let sources = members.ask(&rpc::VALIDATORS, by_header).await;
+        // Validators may have been replaced before this relay has seen them. The group then cannot pay the message any more,
+        // and if it has, the Kaspa chain shows that to the other members too.
+        let asked = Vec::from_iter(doubtful.iter().map(|it| it.claim));
+        let payments =
+            members.ask(&rpc::DELIVERED, |at| if at == place { Vec::new() } else { by_id(&asked) }).await;
+        let is_unanswered = claims.iter().any(|claim| replies.of(claim).is_empty());
+        let mut flaw = if is_unanswered { Flaw::Unanswered } else { Flaw::Unproven };
+        for proof in &doubtful {
+            let (named, paid) = (self.trust.validators(sources.of(&proof.claim)), payments.of(&proof.claim));
+            validators.extend(named.iter().flatten().copied());
+            if proof.is_signed_by(validators)
+                || 1 + count_ok(paid, |it| it.delivered) >= self.trust.witnesses()
+            {
+                accepted.insert(proof.claim);
+            } else if named.is_none() || count_ok(paid, |_| true) < self.trust.needed() {
+                flaw = Flaw::Undecided;
+            }
+        }
+        claims.iter().any(|claim| !accepted.contains(claim)).then_some(flaw)
+    }
+
+    /// Several members that lack the method outweigh the administrator's word.
+    async fn has_old_signers(&self, claim: Numbered, members: &mut impl Ask) -> bool {
+        if !self.requires_proofs {
+            return true;
+        }
+        let replies = members.ask(&rpc::PROOF, |_| by_id(&[claim])).await;
+        too_old(replies.of(&claim)) >= self.trust.witnesses()
+    }
+}
+
+impl Proof {
+    fn read(claim: Numbered, route: Route, delivery: &Delivery) -> Option<Self> {
+        let bytes = &delivery.message.0;
+        let is_claimed = |it: &Message<'_>| (it.id, it.nonce, it.route()) == (claim.id, claim.nonce, route);
+        let message = Message::parse(bytes).ok().filter(is_claimed)?;
+        let header = Bytes(bytes[..bytes.len() - message.body.len()].to_vec());
+        Some(Self { claim, header, signers: message.signers(&delivery.metadata.0).ok()? })
+    }
+
+    /// One validator is enough, because the threshold may have changed. It could stop the relay with a flag just as well.
+    fn is_signed_by(&self, validators: &Keys) -> bool {
+        !self.signers.is_disjoint(validators)
+    }
+}
+
+fn by_id(claims: &[Numbered]) -> Vec<(Numbered, ByMessageId)> {
+    claims.iter().map(|claim| (*claim, ByMessageId::new(claim.id))).collect()
+}
+
+/// How many members lack the method.
+fn too_old(replies: &[Reply<Result<Delivery, Refusal>>]) -> usize {
+    count(replies, |reply| reply.as_ref().is_err_and(|refused| refused.is(ErrorCode::MethodNotAllowed)))
+}

@@ -1,0 +1,277 @@
+//! Proves each message and hands it to every member, again and again until its payment is settled. A repeated message is
+//! paid once, and its response says how far it is. So a group that has lost a message gets it again.
+
+use std::{
+    collections::BTreeMap,
+    mem,
+    time::{Duration, Instant},
+};
+
+use anyhow::{Result, ensure};
+use futures::future::join_all;
+use igra_api::{
+    Refusal,
+    rpc::{self, ByMessage, ByMessageId, Validators},
+};
+use igra_config::HexBytes;
+use igra_events::{
+    Bytes,
+    hyperlane::{Delivery, Leaf, Message, Numbered, SignedCheckpoint},
+};
+
+use super::{
+    admin::Admin,
+    checkpoints::Location,
+    members::{Ask, Members},
+    outcome::Outcome,
+    state::{Pending, State, Waits},
+    takeover,
+};
+use crate::{
+    members::trust::{Reply, Trust, count_ok},
+    terminal::{Progress, in_words},
+};
+
+/// The most messages between two looks at the origin and at the validators' flags.
+pub const AT_ONCE: usize = 20;
+/// A message is tried again after a quarter of the time since its first try, within these bounds.
+const AGAIN: (Duration, Duration) = (Duration::from_secs(1), Duration::from_secs(300));
+
+type Id = HexBytes<32>;
+
+pub struct Courier {
+    pub dismissed: Vec<Id>,
+    tries: BTreeMap<Id, Tries>,
+}
+
+/// What one round of deliveries depends on.
+pub struct Round<'a> {
+    pub members: &'a mut Members,
+    pub trust: Trust,
+    /// While the group has a message that the relay has not found, it is only asked what has become of the others.
+    pub unfound: Option<Numbered>,
+    pub locations: &'a [&'a Location],
+}
+
+/// What this process has found out about a message.
+struct Tries {
+    first: Instant,
+    next: Instant,
+    /// The checkpoints with which the members last took it.
+    signed: Vec<SignedCheckpoint>,
+    has_warned: bool,
+}
+
+/// The proofs of one message. Each member says whose signatures count for it, so that a change of the validators needs no
+/// change here, and a member that names wrong ones spoils only its own proof.
+struct Proofs {
+    id: Id,
+    signed: Vec<SignedCheckpoint>,
+    by_place: BTreeMap<usize, Bytes>,
+    /// The opinions of the members for which there is no proof.
+    opinions: Vec<Reply<Outcome>>,
+}
+
+impl Courier {
+    pub fn new(dismissed: Vec<Id>) -> Self {
+        Self { dismissed, tries: BTreeMap::new() }
+    }
+
+    /// Tries the messages that are due, and returns their number. Fails if no member has an opinion on one of them.
+    pub async fn deliver_due(
+        &mut self,
+        mut round: Round<'_>,
+        state: &mut State,
+        admin: &Admin,
+    ) -> Result<usize> {
+        let due = self.take_due(&round, state);
+        let outcomes = self.try_once(&due, &mut round, state).await;
+        let is_complete = outcomes.len() == due.len();
+        for (id, outcome) in outcomes {
+            self.note(id, outcome, state, admin);
+        }
+        ensure!(
+            is_complete,
+            "no member accepts messages: {}",
+            round.members.failures_and_refusals().unwrap_or_default()
+        );
+        Ok(due.len())
+    }
+
+    /// Chooses the messages of this round, and sets the time of their next try.
+    fn take_due(&mut self, round: &Round<'_>, state: &State) -> Vec<Id> {
+        let now = Instant::now();
+        let is_released = |it: &Pending| match it.waits {
+            Some(Waits::Origin) => round.unfound.is_none(),
+            Some(Waits::Confirmation) => it.nonce().is_some_and(|nonce| !takeover::holds(state, nonce)),
+            _ => false,
+        };
+        let next_try = |id, it| self.tries.get(id).filter(|_| !is_released(it)).map(|tries| tries.next);
+        let mut due = Vec::from_iter(state.messages.iter().map(|(id, it)| (next_try(id, it), it.leaf, *id)));
+        due.retain(|(next, _, _)| *next <= Some(now));
+        due.sort_unstable();
+        due.truncate(AT_ONCE);
+        for (_, _, id) in &due {
+            let new = Tries { first: now, next: now, signed: Vec::new(), has_warned: false };
+            let tries = self.tries.entry(*id).or_insert(new);
+            tries.next = now + ((now - tries.first) / 4).clamp(AGAIN.0, AGAIN.1);
+        }
+        due.into_iter().map(|(_, _, id)| id).collect()
+    }
+
+    async fn try_once(&mut self, due: &[Id], round: &mut Round<'_>, state: &mut State) -> Vec<(Id, Outcome)> {
+        let by_id = |_: usize| Vec::from_iter(due.iter().map(|id| (*id, ByMessageId::new(*id))));
+        let known = round.members.ask(&rpc::DELIVERED, by_id).await;
+        for id in due {
+            if count_ok(known.of(id), |it| it.delivered) >= round.trust.witnesses()
+                && let Some(nonce) = state.messages[id].nonce()
+            {
+                takeover::release_from(state, nonce);
+            }
+        }
+        let bytes = |id: &Id| state.messages[id].message.clone();
+        let by_message = |_: usize| Vec::from_iter(due.iter().map(|id| (*id, ByMessage::new(bytes(id)))));
+        let sources = round.members.ask(&rpc::VALIDATORS, by_message).await;
+
+        let mut tree_hook = HexBytes([0; 32]);
+        tree_hook.0[12..].copy_from_slice(&state.route.tree_hook.0);
+        let (mut outcomes, mut proving) = (Vec::new(), Vec::new());
+        for &id in due {
+            let pending = &state.messages[&id];
+            let (Some(index), Ok(message)) = (pending.leaf, Message::parse(&pending.message.0)) else {
+                let why = "the message is not in the Merkle tree of --tree-hook";
+                outcomes.push((id, Outcome::Hopeless(why.to_owned())));
+                continue;
+            };
+            let outcome =
+                Outcome::without_delivery(known.of(&id), sources.of(&id), message.nonce, round.trust)
+                    .or_else(|| round.unfound.map(|unfound| behind(unfound, pending)))
+                    .or_else(|| takeover::holds(state, message.nonce).then(|| held(message.nonce)));
+            match outcome {
+                Some(outcome) => outcomes.push((id, outcome)),
+                None => {
+                    let leaf = Leaf { origin: message.origin, tree_hook, index, id };
+                    let signed = mem::take(&mut self.tries_of(id).signed);
+                    proving.push(Proofs::make(leaf, signed, sources.of(&id), round.locations));
+                }
+            }
+        }
+        let proofs = join_all(proving).await;
+
+        let deliveries = |place: usize| {
+            Vec::from_iter(proofs.iter().filter_map(|it| {
+                let metadata = it.by_place.get(&place)?.clone();
+                Some((it.id, Delivery { message: bytes(&it.id), metadata }))
+            }))
+        };
+        let receipts = round.members.ask(&rpc::DELIVER, deliveries).await;
+        for Proofs { id, signed, mut opinions, .. } in proofs {
+            opinions.extend(receipts.of(&id).iter().map(|reply| {
+                reply.with(match &reply.value {
+                    Ok(receipt) => Outcome::of_state(receipt.state),
+                    Err(refused) => Outcome::of_refusal(refused),
+                })
+            }));
+            let outcome = Outcome::agreed(&opinions, round.trust);
+            if matches!(outcome, Some(Outcome::Waits(Waits::Payment, _))) {
+                self.tries_of(id).signed = signed;
+            }
+            outcomes.extend(outcome.map(|outcome| (id, outcome)));
+        }
+        state.validators.extend(due.iter().filter_map(|id| round.trust.validators(sources.of(id))).flatten());
+        outcomes.into_iter().map(|(id, it)| (id, it.unless_cancelled(known.of(&id), round.trust))).collect()
+    }
+
+    fn note(&mut self, id: Id, outcome: Outcome, state: &mut State, admin: &Admin) {
+        let (waits, why) = match (outcome, self.dismissed.contains(&id)) {
+            (Outcome::Over(result), _) => return self.end(id, result, state, admin),
+            (Outcome::Hopeless(_), true) => return self.end(id, "dismissed", state, admin),
+            (Outcome::Hopeless(why), false) => (Waits::Unpayable, why),
+            (Outcome::Waits(waits, why), true) => {
+                let cure = format!(
+                    ". The message is not dismissed, because it can still be paid: first run igra cancel --key \
+                     {id} --reason TEXT"
+                );
+                (waits, if why.ends_with(&cure) { why } else { why + &cure })
+            }
+            (Outcome::Waits(waits, why), false) => (waits, why),
+        };
+        let pending = state.messages.get_mut(&id).expect("only messages of the state are tried");
+        if waits == Waits::Unpayable
+            && pending.waits != Some(waits)
+            && !mem::replace(&mut self.tries_of(id).has_warned, true)
+        {
+            Progress::new().warn(format!("message {id} cannot be paid: {why}"));
+        }
+        (pending.waits, pending.why) = (Some(waits), why);
+    }
+
+    fn end(&mut self, id: Id, result: &str, state: &mut State, admin: &Admin) {
+        Progress::new().done(format!("message {id}: {result}"));
+        admin.count(result);
+        state.messages.remove(&id);
+        self.tries.remove(&id);
+    }
+
+    fn tries_of(&mut self, id: Id) -> &mut Tries {
+        self.tries.get_mut(&id).expect("a message gets its entry when it is chosen")
+    }
+}
+
+impl Proofs {
+    /// Reads the checkpoints, unless some are `signed` already.
+    async fn make(
+        leaf: Leaf,
+        mut signed: Vec<SignedCheckpoint>,
+        sources: &[Reply<Result<Validators, Refusal>>],
+        locations: &[&Location],
+    ) -> Self {
+        let mut lacking = String::new();
+        if signed.is_empty() {
+            let files = join_all(locations.iter().map(|location| location.checkpoint(leaf.index))).await;
+            for (place, file) in locations.iter().zip(files) {
+                match file {
+                    Ok(Some(checkpoint)) => signed.push(checkpoint),
+                    Ok(None) => lacking += &format!("; the checkpoint was not found at {place}"),
+                    Err(error) => lacking += &format!("; {}", in_words(&error)),
+                }
+            }
+        }
+        let (mut by_place, mut opinions) = (BTreeMap::new(), Vec::new());
+        for source in sources {
+            let proof = source.value.as_ref().map_err(Outcome::of_refusal).and_then(|it| {
+                leaf.prove(&signed, &it.validators, it.threshold).map_err(|count| {
+                    let why = format!(
+                        "checkpoint {} has {count} of the {} required validator signatures{lacking}",
+                        leaf.index, it.threshold
+                    );
+                    Outcome::Waits(Waits::Validators, why)
+                })
+            });
+            match proof {
+                Ok(proof) => {
+                    by_place.insert(source.place, proof);
+                }
+                Err(opinion) => opinions.push(source.with(opinion)),
+            }
+        }
+        Self { id: leaf.id, signed, by_place, opinions }
+    }
+}
+
+/// What the group has said stays on the list, so that its alert does not come and go.
+fn behind(Numbered { nonce, id }: Numbered, pending: &Pending) -> Outcome {
+    if let Some(waits @ (Waits::Unpayable | Waits::Payment | Waits::Finality)) = pending.waits {
+        return Outcome::Waits(waits, pending.why.clone());
+    }
+    let why = format!(
+        "the group may have accepted the message {id} with the nonce {nonce}, which this relayer has not found \
+         on the origin chain"
+    );
+    Outcome::Waits(Waits::Origin, why)
+}
+
+fn held(nonce: u32) -> Outcome {
+    let why = format!("another wallet may have paid the nonce {nonce}. {}", takeover::ADVICE);
+    Outcome::Waits(Waits::Confirmation, why)
+}

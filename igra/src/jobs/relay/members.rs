@@ -1,0 +1,315 @@
+//! Sends requests to all members at once, and limits the time and the memory that each of them can cost.
+
+use std::{collections::BTreeMap, time::Duration};
+
+use anyhow::{Context, Result, anyhow};
+use futures::future::join_all;
+use igra_api::{
+    Client, ErrorCode, Refusal,
+    client::Token,
+    rpc::{self, ByRoute, TakenMessages},
+};
+use igra_events::hyperlane::Route;
+use serde::{Serialize, de::DeserializeOwned};
+use tokio::time::{Instant, timeout};
+
+use super::compare::{MAX_UNFOUND, Report};
+use crate::{
+    connect::{Signer, UrlFlags},
+    members::trust::{Reply, Trust, count, quoted},
+    terminal::in_words,
+};
+
+/// A member that hangs delays each round by this.
+const PATIENCE: Duration = Duration::from_secs(5);
+/// A member that responds slowly delays each round by at most this.
+const PATIENCE_IN_ALL: Duration = Duration::from_secs(10);
+/// A member that was down at the start may have joined the load balancer after this time.
+const SEARCH_AGAIN: Duration = Duration::from_secs(300);
+/// A batch of this many calls stays below a member's limits, and its response below the relayer's.
+const BATCH_CALLS: usize = 32;
+const BATCH_BYTES: usize = 128 * 1024;
+const MAX_RESPONSE_BYTES: usize = 1024 * 1024;
+
+pub struct Members {
+    urls: UrlFlags,
+    token: Option<Token>,
+    all: Vec<Member>,
+    /// When the relayer looked for the members behind the URLs. None if it must look again.
+    searched: Option<Instant>,
+    /// Whether two members have ever said that the group tolerates a dishonest one.
+    may_lie: bool,
+    /// Whether the URLs were checked for several members since the last search.
+    is_probed: bool,
+    /// The last numbers on which enough members have agreed.
+    trust: Option<Trust>,
+}
+
+struct Member {
+    signer: Signer,
+    member_id: usize,
+    /// How long the relayer has waited for it in this round.
+    waited: Duration,
+    /// Why its URL is not used.
+    excluded: Option<String>,
+    /// Why it gets no further request in this round.
+    failure: Option<String>,
+    /// Its last refusal in this round that was not about a request, such as a halt.
+    refusal: Option<String>,
+}
+
+/// The members' results for each call. Every refusal among them is about the call itself, or about its method.
+pub struct Replies<Key, T>(pub BTreeMap<Key, Vec<Reply<Result<T, Refusal>>>>);
+
+pub trait Ask {
+    /// Calls a method at each member, with the calls that the function returns for the member's place.
+    async fn ask<Key: Ord + Copy, P: Serialize, T: DeserializeOwned>(
+        &mut self,
+        method: &rpc::Method<P, T>,
+        calls: impl Fn(usize) -> Vec<(Key, P)>,
+    ) -> Replies<Key, T>;
+}
+
+impl<Key: Ord, T> Replies<Key, T> {
+    pub fn of(&self, key: &Key) -> &[Reply<Result<T, Refusal>>] {
+        self.0.get(key).map(Vec::as_slice).unwrap_or_default()
+    }
+}
+
+impl Members {
+    pub fn new(urls: UrlFlags, token: Option<Token>) -> Self {
+        Self { urls, token, all: Vec::new(), searched: None, may_lie: false, is_probed: false, trust: None }
+    }
+
+    /// Begins a round, and asks for the messages of a route from a nonce on. Without `wants_all`, one page is enough.
+    pub async fn reports(
+        &mut self,
+        route: Route,
+        from: u32,
+        wants_all: bool,
+    ) -> Result<(Vec<Reply<Report>>, Trust)> {
+        self.begin_round().await;
+        let mut lists = self.each(async |_, signer| list(signer, route, from, wants_all).await).await;
+        self.may_lie |= Trust::may_lie(&lists, self.all.len());
+        if self.may_lie && !self.is_probed {
+            self.exclude_shared_urls().await;
+            lists.retain(|list| self.all[list.place].excluded.is_none());
+        }
+        let mut member_ids = BTreeMap::new();
+        for list in &mut lists {
+            list.member_id = *member_ids.entry(list.value.member.clone()).or_insert(list.place);
+            self.all[list.place].member_id = list.member_id;
+        }
+        self.trust = Trust::agreed(&lists, self.all.len()).or(self.trust);
+        let reports = Vec::from_iter(lists.iter().map(|list| list.with(Report::new(&list.value, from))));
+        let trust = self.check_enough(&reports)?;
+        Ok((reports, trust))
+    }
+
+    pub fn name(&self, place: usize) -> String {
+        quoted(&self.all[place].signer.member)
+    }
+
+    /// How long the slowest member has held up the last round.
+    pub fn waited(&self) -> Duration {
+        self.all.iter().map(|member| member.waited).max().unwrap_or_default()
+    }
+
+    /// Why members are absent in this round.
+    pub fn failures(&self) -> Option<String> {
+        joined(self.all.iter().filter_map(|member| member.failure.as_deref()))
+    }
+
+    /// The same, with the refusals of those that respond.
+    pub fn failures_and_refusals(&self) -> Option<String> {
+        joined(self.all.iter().filter_map(|member| member.failure.as_deref().or(member.refusal.as_deref())))
+    }
+
+    async fn begin_round(&mut self) {
+        // The token's Secret can change while the pod runs.
+        if let Ok(token @ Some(_)) = self.urls.token()
+            && token != self.token
+        {
+            (self.token, self.searched) = (token, None);
+        }
+        if self.searched.is_none_or(|searched| searched.elapsed() > SEARCH_AGAIN) {
+            let signers = self.urls.signers(&self.token).await;
+            self.all = Vec::from_iter(signers.into_iter().map(|signer| Member {
+                signer: signer.with_max_body_bytes(MAX_RESPONSE_BYTES),
+                member_id: 0,
+                waited: Duration::ZERO,
+                excluded: None,
+                failure: None,
+                refusal: None,
+            }));
+            (self.searched, self.is_probed) = (Some(Instant::now()), false);
+        }
+        for member in &mut self.all {
+            (member.waited, member.failure, member.refusal) = (Duration::ZERO, member.excluded.clone(), None);
+        }
+    }
+
+    /// A member that fails or takes too long gets no further request in this round.
+    async fn each<T>(&mut self, call: impl AsyncFn(usize, &mut Signer) -> Result<T>) -> Vec<Reply<T>> {
+        let call = &call;
+        let present = self.all.iter_mut().enumerate().filter(|(_, member)| member.failure.is_none());
+        let calls = present.map(|(place, member)| async move {
+            let (began, patience) =
+                (Instant::now(), PATIENCE.min(PATIENCE_IN_ALL.saturating_sub(member.waited)));
+            let result = timeout(patience, call(place, &mut member.signer)).await;
+            member.waited += began.elapsed();
+            match result.unwrap_or_else(|_| Err(anyhow!("{} does not respond", member.signer.member))) {
+                Ok(value) => Some(Reply { place, member_id: member.member_id, value }),
+                Err(error) => {
+                    member.failure = Some(quoted(&in_words(&error)));
+                    None
+                }
+            }
+        });
+        join_all(calls).await.into_iter().flatten().collect()
+    }
+
+    /// One member could respond at two URLs, or in the name of others behind a load balancer. A dishonest member can make
+    /// its own URL look like that, so the other URLs stay in use.
+    async fn exclude_shared_urls(&mut self) {
+        let urls = Vec::from_iter(self.urls.url.iter().map(|it| &it.url));
+        let found = join_all(urls.iter().map(|url| timeout(PATIENCE_IN_ALL, Client::members_at(url)))).await;
+        for (place, member) in self.all.iter_mut().enumerate() {
+            // Several members may be behind the only URL.
+            let place = place.min(urls.len() - 1);
+            let fault = match &found[place] {
+                _ if urls[..place].contains(&urls[place]) => "is given twice",
+                Ok(names) if names.len() <= 1 => continue,
+                Ok(_) => "leads to several members",
+                Err(_) => "responds too slowly to show that it leads to one member",
+            };
+            member.excluded = Some(format!(
+                "a single member could be dishonest, so each member needs its own --url: {} {fault}",
+                urls[place]
+            ));
+            member.failure = member.excluded.clone();
+        }
+        self.is_probed = true;
+    }
+
+    fn check_enough(&mut self, reports: &[Reply<Report>]) -> Result<Trust> {
+        let heard = count(reports, |_| true);
+        let needed = self.trust.map_or(Trust::half_of(self.all.len()), Trust::needed).max(1);
+        let too_few = match self.trust {
+            Some(trust) if heard >= needed => return Ok(trust),
+            None if heard >= needed => "the members disagree about the group's size and quorum".to_owned(),
+            _ if heard == 0 => "no member reported its accepted messages".to_owned(),
+            _ => format!(
+                "only {heard} of the {needed} members that the relayer needs reported their accepted messages"
+            ),
+        };
+        // A load balancer may have other members by now.
+        self.searched = None;
+        let advice = "pass a separate --url for each member of one group, or start more of the members behind \
+             the load balancer";
+        Err(anyhow!("{too_few}: {}", self.failures_and_refusals().as_deref().unwrap_or(advice)))
+    }
+}
+
+impl Ask for Members {
+    async fn ask<Key: Ord + Copy, P: Serialize, T: DeserializeOwned>(
+        &mut self,
+        method: &rpc::Method<P, T>,
+        calls: impl Fn(usize) -> Vec<(Key, P)>,
+    ) -> Replies<Key, T> {
+        let mut replies = Replies(BTreeMap::new());
+        let all = self.each(async |place, signer| in_batches(signer, method, calls(place)).await).await;
+        for Reply { place, member_id, value: results } in all {
+            for (key, value) in results {
+                match value {
+                    Err(refused) if !is_about_call(&refused) => {
+                        let member = &mut self.all[place];
+                        member.refusal = Some(quoted(&format!("{}: {refused}", member.signer.member)));
+                    }
+                    value => replies.0.entry(key).or_default().push(Reply { place, member_id, value }),
+                }
+            }
+        }
+        replies
+    }
+}
+
+/// Any other refusal, such as a halt or a rate limit, counts as no response.
+fn is_about_call(refused: &Refusal) -> bool {
+    refused.is_about_request()
+        || refused.is(ErrorCode::MethodNotAllowed)
+        || refused.is(ErrorCode::UnknownEvent)
+}
+
+async fn list(signer: &mut Signer, route: Route, from: u32, wants_all: bool) -> Result<TakenMessages> {
+    let (began, mut asked) = (Instant::now(), from);
+    let mut taken = page(signer, route, from).await?;
+    // Two messages may have one nonce, so a page begins with the last nonce of the one before. The list stays cut if it is
+    // long, because a node that is still syncing lacks all of the group's messages.
+    while let Some(last) = taken.messages.last().filter(|last| taken.more && last.nonce > asked)
+        && wants_all
+        && taken.messages.len() < MAX_UNFOUND
+        && began.elapsed() < PATIENCE / 2
+    {
+        asked = last.nonce;
+        let next = page(signer, route, asked).await?;
+        taken.messages.extend(next.messages);
+        taken.more = next.more;
+    }
+    Ok(taken)
+}
+
+async fn page(signer: &mut Signer, route: Route, from: u32) -> Result<TakenMessages> {
+    let page = signer.batch(&rpc::TAKEN, &[ByRoute::new(route, from)]).await;
+    let page = page.and_then(|mut pages| Ok(pages.remove(0)?));
+    page.with_context(|| format!("could not list the messages of {}", signer.member))
+}
+
+/// A message that is too large for any member gets a batch of its own, so that it holds up no other.
+async fn in_batches<Key: Copy, P: Serialize, T: DeserializeOwned>(
+    signer: &mut Signer,
+    method: &rpc::Method<P, T>,
+    calls: Vec<(Key, P)>,
+) -> Result<Vec<(Key, Result<T, Refusal>)>> {
+    let (keys, params): (Vec<Key>, Vec<P>) = calls.into_iter().unzip();
+    let (mut rest, mut results) = (params.as_slice(), Vec::<Result<T, Refusal>>::new());
+    while !rest.is_empty() {
+        let (batch, later) = rest.split_at(batch_length(rest));
+        match signer.batch(method, batch).await.map_err(|error| error.downcast::<Refusal>()) {
+            Ok(replies) => results.extend(replies),
+            Err(Ok(refused)) => results.extend(batch.iter().map(|_| Err(refused.clone()))),
+            Err(Err(error)) => return Err(error),
+        }
+        rest = later;
+    }
+    Ok(keys.into_iter().zip(results).collect())
+}
+
+fn batch_length<P: Serialize>(params: &[P]) -> usize {
+    let mut bytes = 0;
+    let fitting = params.iter().take(BATCH_CALLS).take_while(|it| {
+        bytes += serde_json::to_vec(it).map_or(0, |json| json.len());
+        bytes <= BATCH_BYTES
+    });
+    fitting.count().max(1)
+}
+
+fn joined<'a>(causes: impl Iterator<Item = &'a str>) -> Option<String> {
+    let mut causes = Vec::from_iter(causes);
+    causes.dedup();
+    (!causes.is_empty()).then(|| causes.join("; "))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_large_message_shares_its_batch_with_no_other() {
+        let (small, large) = ("0x03".to_owned(), "0".repeat(BATCH_BYTES));
+
+        assert_eq!(batch_length(&[&small, &small, &large, &small]), 2);
+        assert_eq!(batch_length(&[&large, &small]), 1);
+        assert_eq!(batch_length(&[&small; 100]), BATCH_CALLS);
+    }
+}

@@ -1,0 +1,186 @@
+//! Works out what has become of a message, from the responses of several members.
+
+use igra_api::{
+    DenialCode, ErrorCode, Open, Refusal, SessionState, VerifyCode,
+    rpc::{Delivered, Validators},
+};
+
+use super::state::Waits;
+use crate::members::trust::{Reply, Trust, count, count_ok, quoted};
+
+/// A bridge may have many messages from before the group's time, and `firstNonce` is never lowered.
+const TOO_OLD: Outcome = Outcome::Over("nonce_too_low");
+const PAID: Outcome = Outcome::Over("paid");
+const VOID: Outcome = Outcome::Over("cancelled");
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Outcome {
+    Waits(Waits, String),
+    /// No relay gets it paid, whatever limits the policy gets. Only such a message may be dismissed.
+    Hopeless(String),
+    /// The relay has nothing more to do for it. The word is a label of a metric.
+    Over(&'static str),
+}
+
+impl Outcome {
+    /// None if the message needs a delivery. Validators change and delete old files, so a paid one may have no proof.
+    pub fn without_delivery(
+        known: &[Reply<Result<Delivered, Refusal>>],
+        sources: &[Reply<Result<Validators, Refusal>>],
+        nonce: u32,
+        trust: Trust,
+    ) -> Option<Self> {
+        if count_ok(known, |it| it.is_final) >= trust.witnesses() {
+            Some(PAID)
+        } else if count_ok(known, |it| it.delivered) >= trust.witnesses() {
+            Some(Self::Waits(Waits::Finality, in_state(SessionState::Settled)))
+        } else {
+            (count_ok(sources, |it| nonce < it.first_nonce) >= trust.blockers()).then_some(TOO_OLD)
+        }
+    }
+
+    /// The opinion of a member that has accepted a delivery.
+    pub fn of_state(state: SessionState) -> Self {
+        match state {
+            SessionState::Paid => PAID,
+            SessionState::Void => VOID,
+            SessionState::Denied | SessionState::Expired => Self::Waits(Waits::Unpayable, in_state(state)),
+            _ => Self::Waits(Waits::Payment, in_state(state)),
+        }
+    }
+
+    /// The opinion of a member that has refused a message.
+    pub fn of_refusal(refused: &Refusal) -> Self {
+        let why = format!("{} ({})", quoted(&refused.message), quoted(&refused.code));
+        let is_malformed =
+            [VerifyCode::UndecodableBody, VerifyCode::InvalidRecipient, VerifyCode::AmountZero]
+                .into_iter()
+                .any(|code| refused.is(code));
+        if refused.is(ErrorCode::PaymentUnknown) {
+            PAID
+        } else if refused.is(VerifyCode::TooFewSignatures) {
+            Self::Waits(Waits::Validators, why)
+        } else if is_malformed || refused.is(DenialCode::Cancelled) {
+            Self::Hopeless(why)
+        } else {
+            Self::Waits(Waits::Unpayable, why)
+        }
+    }
+
+    /// The furthest progress that enough members report. None without any opinion.
+    pub fn agreed(opinions: &[Reply<Self>], trust: Trust) -> Option<Self> {
+        let sharing = |opinion: &Self| count(opinions, |it| it == opinion);
+        if let Some(end) = [PAID, VOID].into_iter().find(|end| sharing(end) >= trust.witnesses()) {
+            return Some(end);
+        }
+        let is_hopeless = |it: &Self| matches!(it, Self::Hopeless(_));
+        let all = || opinions.iter().map(|it| &it.value);
+        if count(opinions, is_hopeless) >= trust.blockers() {
+            return all().filter(|it| is_hopeless(it)).max_by_key(|it| sharing(it)).cloned();
+        }
+        let reached = |progress: u8| count(opinions, |it| it.progress() >= progress) >= trust.witnesses();
+        let furthest = all().map(Self::progress).filter(|progress| reached(*progress)).max();
+        let progress = furthest.or(all().map(Self::progress).min())?;
+        Some(match all().filter(|it| it.progress() == progress).max_by_key(|it| sharing(it))?.clone() {
+            Self::Over(end) => {
+                Self::Waits(Waits::Payment, format!("too few members confirm that it is {end}"))
+            }
+            Self::Hopeless(why) => Self::Waits(Waits::Unpayable, why),
+            waits @ Self::Waits(..) => waits,
+        })
+    }
+
+    /// A message that too many members have cancelled is hopeless, even if it has no proof.
+    pub fn unless_cancelled(self, known: &[Reply<Result<Delivered, Refusal>>], trust: Trust) -> Self {
+        let is_open = matches!(self, Self::Waits(waits, _) if waits != Waits::Finality);
+        if is_open && count_ok(known, |it| it.cancelled) >= trust.blockers() {
+            return Self::Hopeless("the message is cancelled".to_owned());
+        }
+        self
+    }
+
+    fn progress(&self) -> u8 {
+        match self {
+            Self::Hopeless(_) | Self::Waits(Waits::Unpayable, _) => 0,
+            Self::Waits(Waits::Origin | Waits::Confirmation | Waits::Validators, _) => 1,
+            Self::Waits(Waits::Payment | Waits::Finality, _) => 2,
+            Self::Over(_) => 3,
+        }
+    }
+}
+
+fn in_state(state: SessionState) -> String {
+    format!("its state in the group is {}", Open::Known(state))
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+    use crate::members::trust::from_each;
+
+    #[test]
+    fn a_refusal_that_a_policy_can_lift_neither_ends_a_message_nor_lets_it_be_dismissed() {
+        assert_eq!(refused("payment_unknown", ""), PAID);
+        assert!(matches!(refused("cancelled", ""), Outcome::Hopeless(_)));
+        for code in ["amount_above_max", "nonce_too_low"] {
+            assert!(matches!(refused(code, ""), Outcome::Waits(Waits::Unpayable, _)));
+        }
+    }
+
+    #[test]
+    fn one_member_does_not_change_the_outcome_of_a_delivery_even_while_another_is_down() {
+        let (waiting, denied) = (Outcome::of_state(SessionState::Submitted), refused("amount_above_max", ""));
+        let opinions = [PAID, VOID, waiting, denied, refused("too_few_signatures", "")];
+        for trust in groups() {
+            for truth in &opinions {
+                for lie in opinions.iter().chain([&refused("cancelled", ""), &refused("other", "")]) {
+                    let replies = from_each([lie.clone(), truth.clone(), truth.clone()]);
+
+                    assert_eq!(Outcome::agreed(&replies, trust).as_ref(), Some(truth), "{lie:?}");
+                }
+            }
+        }
+    }
+
+    #[test]
+    fn a_member_that_responds_alone_neither_ends_a_message_nor_lets_it_be_dismissed() {
+        for trust in groups() {
+            for lie in [PAID, VOID, refused("cancelled", "")] {
+                assert!(matches!(Outcome::agreed(&from_each([lie]), trust), Some(Outcome::Waits(..))));
+            }
+        }
+    }
+
+    #[test]
+    fn a_message_is_paid_too_old_or_cancelled_only_if_enough_members_say_so() {
+        let trust = Trust::new(4, 2, 1);
+        let paid = |members| from_each(vec![Ok(Delivered::new(true, true, false, None)); members]);
+        let cancelled = |members| from_each(vec![Ok(Delivered::new(false, false, true, None)); members]);
+        let too_old = |members| from_each(vec![Ok(Validators::new(Vec::new(), 1, 9)); members]);
+        let waits = Outcome::Waits(Waits::Validators, String::new());
+
+        assert_eq!(Outcome::without_delivery(&paid(1), &too_old(2), 0, trust), None);
+        assert_eq!(Outcome::without_delivery(&paid(2), &[], 0, trust), Some(PAID));
+        assert_eq!(Outcome::without_delivery(&[], &too_old(3), 0, trust), Some(TOO_OLD));
+        assert_eq!(waits.clone().unless_cancelled(&cancelled(2), trust), waits);
+        assert!(matches!(waits.unless_cancelled(&cancelled(3), trust), Outcome::Hopeless(_)));
+    }
+
+    #[test]
+    fn a_long_refusal_becomes_one_short_line_with_its_code() {
+        let Outcome::Waits(_, why) = refused("other", &"a\n".repeat(100_000)) else { panic!("it waits") };
+
+        assert!(why.len() < 1_000 && !why.contains('\n') && why.ends_with("(other)"), "{why}");
+    }
+
+    /// 2-of-3 and 3-of-4.
+    fn groups() -> [Trust; 2] {
+        [Trust::new(3, 2, 0), Trust::new(4, 2, 1)]
+    }
+
+    fn refused(code: &str, message: &str) -> Outcome {
+        Outcome::of_refusal(&serde_json::from_value(json!({"code": code, "message": message})).unwrap())
+    }
+}

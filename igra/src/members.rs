@@ -1,0 +1,4 @@
+//! Asks several members, and decides which of them to believe.
+
+pub mod pool;
+pub mod trust;
