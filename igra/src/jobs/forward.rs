@@ -52,7 +52,7 @@ use crate::{
     deposits::{each_utxo, waiting::ForwardDepths, with_margin},
     jobs::run::{RECONNECT, with_node},
     kaspad::{Kaspad, NodeFlags, Submitted},
-    members::pool::{Members, members_needed},
+    members::pool::{Pool, members_needed},
     terminal::Progress,
     wallet::WalletFlags,
 };
@@ -92,7 +92,7 @@ impl Job {
         let group = self.wallet.receiving_group().await?;
         let needed = members_needed(group.threshold(), group.quorum());
         let found =
-            Members::find(self.urls.clone(), needed, "forwarder", "record which account has paid").await?;
+            Pool::find(self.urls.clone(), needed, "forwarder", "record which account has paid").await?;
         let feeds = Feeds::new(needed, group.depths().final_);
         let reports = RefCell::new(Reports { feeds, capacities: Capacities::default() });
         tokio::select! {

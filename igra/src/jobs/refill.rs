@@ -19,7 +19,7 @@ use igra_group::Group;
 use tokio::signal::unix::{SignalKind, signal};
 
 use self::{admin::Admin, job::Job};
-use crate::{connect::UrlFlags, kaspad::NodeFlags, members::pool::Members, reserve::key::Key};
+use crate::{connect::UrlFlags, kaspad::NodeFlags, members::pool::Pool, reserve::key::Key};
 
 pub async fn run(
     group: Group,
@@ -35,7 +35,7 @@ pub async fn run(
         "pass --url once for each member, and for at least {quorum}: behind one load balancer, a dishonest member \
          could pose as several"
     );
-    let members = Members::find(urls, quorum, "job", "agree on the reserve").await?;
+    let members = Pool::find(urls, quorum, "job", "agree on the reserve").await?;
     let job = Job::new(group, key, Admin::start(metrics).await?);
     tokio::select! {
         never = job.run(kaspad, members) => match never {},

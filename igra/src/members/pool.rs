@@ -1,22 +1,32 @@
-//! Keeps a service connected to the members while its token is replaced, or a load balancer gets other members.
+//! Keeps a job connected to the members while its token is replaced, or a load balancer gets other members. Limits the
+//! time and the memory that a member can cost.
 
-use std::{collections::BTreeSet, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    time::Duration,
+};
 
 use anyhow::{Result, ensure};
+use futures::future::join_all;
 use igra_api::client::Token;
 use igra_group::{Quorum, Threshold};
-use tokio::time::sleep;
+use tokio::time::{sleep, timeout};
 
-use crate::connect::{Signer, UrlFlags};
+use crate::{
+    connect::{Signer, UrlFlags},
+    terminal::in_words,
+};
 
+/// A silent member delays a round by this time.
+pub const PATIENCE: Duration = Duration::from_secs(5);
 const READ_TOKEN: Duration = Duration::from_secs(3);
 /// After this time, a load balancer may have other members.
-const SEARCH_AGAIN: Duration = Duration::from_secs(300);
+pub const SEARCH_AGAIN: Duration = Duration::from_secs(300);
 /// The next search begins after this time if too few members were found behind a load balancer.
 const SEARCH_SOON: Duration = Duration::from_secs(15);
 
 /// The way to the members.
-pub struct Members {
+pub struct Pool {
     urls: UrlFlags,
     token: Option<Token>,
     needed: usize,
@@ -27,24 +37,28 @@ pub fn members_needed(threshold: Threshold, quorum: Quorum) -> usize {
     usize::from((quorum.tolerates_lying(threshold) + 1).max(threshold.members().min(2)))
 }
 
-impl Members {
-    /// Fails if the URLs lead to so few members that the service would pause for ever. `duty` says what they must do.
-    pub async fn find(urls: UrlFlags, needed: usize, service: &str, duty: &str) -> Result<Self> {
+impl Pool {
+    /// Fails if the URLs lead to so few members that the job would pause for ever. `duty` says what they must do.
+    pub async fn find(urls: UrlFlags, needed: usize, job: &str, duty: &str) -> Result<Self> {
         let token = urls.token()?;
         let found =
             BTreeSet::from_iter(urls.signers(&None).await.into_iter().map(|signer| signer.member)).len();
         ensure!(
             found >= needed,
             "{needed} members must {duty}, but --url leads to only {found}: pass --url once for each member. \
-             Behind a load balancer, {needed} members must be running when the {service} starts"
+             Behind a load balancer, {needed} members must be running when the {job} starts"
         );
         Ok(Self { urls, token, needed })
     }
 
     /// Returns the result of the work. Whenever the signers may be outdated, it drops the work and starts it again.
-    pub async fn with_signers<T>(&mut self, mut work: impl AsyncFnMut(Vec<Signer>) -> T) -> T {
+    pub async fn with_signers<T>(
+        &mut self,
+        max_response_bytes: usize,
+        mut work: impl AsyncFnMut(Vec<Signer>) -> T,
+    ) -> T {
         loop {
-            let signers = self.urls.signers(&self.token).await;
+            let signers = search(&self.urls, &self.token, max_response_bytes).await;
             let until_search = if signers.len() < self.needed { SEARCH_SOON } else { SEARCH_AGAIN };
             tokio::select! {
                 result = work(signers) => return result,
@@ -53,6 +67,27 @@ impl Members {
             }
         }
     }
+}
+
+/// The members that are behind the URLs now.
+pub async fn search(urls: &UrlFlags, token: &Option<Token>, max_response_bytes: usize) -> Vec<Signer> {
+    urls.signers(token).await.into_iter().map(|it| it.with_max_body_bytes(max_response_bytes)).collect()
+}
+
+/// Asks all members at once. Returns each one's response, or why it has given none, by name or URL.
+pub async fn ask_all<T>(
+    signers: &mut [Signer],
+    ask: impl AsyncFn(&mut Signer) -> Result<T>,
+) -> BTreeMap<String, Result<T, String>> {
+    let ask = &ask;
+    let asked = signers.iter_mut().map(|signer| async move {
+        let response = match timeout(PATIENCE, ask(signer)).await {
+            Ok(response) => response.map_err(|error| in_words(&error)),
+            Err(_) => Err("it does not respond".to_owned()),
+        };
+        (signer.member.clone(), response)
+    });
+    join_all(asked).await.into_iter().collect()
 }
 
 /// Waits until the token file has another token. A file that cannot be read changes nothing.
@@ -72,7 +107,6 @@ mod tests {
 
     use clap::Parser;
     use igra_group::Network;
-    use tokio::time::timeout;
 
     use super::*;
 

@@ -20,7 +20,7 @@ use super::{
 };
 use crate::{
     connect::{Signer, is_refusal},
-    members::pool::Members,
+    members::pool::Pool,
     terminal::in_words,
 };
 
@@ -34,17 +34,16 @@ pub struct Reports {
 }
 
 /// Keeps `reports` up to date.
-pub async fn watch(mut members: Members, group: GroupId, reports: &RefCell<Reports>) -> Infallible {
+pub async fn watch(mut members: Pool, group: GroupId, reports: &RefCell<Reports>) -> Infallible {
     let poll_all = async |signers: Vec<Signer>| {
         reports.borrow_mut().keep(&Vec::from_iter(signers.iter().map(|signer| signer.member.as_str())));
         join_all(signers.into_iter().map(|signer| poll(signer, group, reports))).await;
         pending().await
     };
-    members.with_signers(poll_all).await
+    members.with_signers(MAX_RESPONSE_BYTES, poll_all).await
 }
 
-async fn poll(signer: Signer, group: GroupId, reports: &RefCell<Reports>) {
-    let mut signer = signer.with_max_body_bytes(MAX_RESPONSE_BYTES);
+async fn poll(mut signer: Signer, group: GroupId, reports: &RefCell<Reports>) {
     loop {
         // A member above its limits may not show its feed, but its capacity must still count.
         let (capacity, report) = match ask_capacity(&mut signer, group).await {

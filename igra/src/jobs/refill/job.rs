@@ -25,7 +25,7 @@ use crate::{
     connect::{Signer, is_refusal},
     jobs::run::{RECONNECT, with_node},
     kaspad::{Kaspad, NodeFlags, Submitted},
-    members::pool::Members,
+    members::pool::Pool,
     reserve::{balances::Balances, key::Key},
     terminal::{in_words, now},
 };
@@ -74,11 +74,13 @@ impl Job {
         }
     }
 
-    pub async fn run(mut self, kaspad: &NodeFlags, mut members: Members) -> Infallible {
+    pub async fn run(mut self, kaspad: &NodeFlags, mut members: Pool) -> Infallible {
         let network = self.group.network();
         loop {
             let work = async |node: &Kaspad| {
-                members.with_signers(async |signers| self.work_with(node, signers).await).await
+                members
+                    .with_signers(MAX_RESPONSE_BYTES, async |signers| self.work_with(node, signers).await)
+                    .await
             };
             let cause = with_node(kaspad, network, work).await;
             self.admin.show_only(&[(Trouble::Node, cause)]);
@@ -86,9 +88,7 @@ impl Job {
         }
     }
 
-    async fn work_with(&mut self, node: &Kaspad, signers: Vec<Signer>) -> Result<Infallible> {
-        let mut signers =
-            Vec::from_iter(signers.into_iter().map(|it| it.with_max_body_bytes(MAX_RESPONSE_BYTES)));
+    async fn work_with(&mut self, node: &Kaspad, mut signers: Vec<Signer>) -> Result<Infallible> {
         loop {
             self.round(node, &mut signers).await?;
             sleep(self.poll).await;

@@ -1,7 +1,5 @@
 //! Sends the job's questions to all members at once.
 
-use std::time::Duration;
-
 use anyhow::{Context, Result, ensure};
 use futures::future::join_all;
 use igra_api::{EventAnswer, GroupAnswer, RequestQuery, ReserveStatus, routes};
@@ -13,20 +11,13 @@ use super::{
     agreement::{Report, Reports},
     decide::Marks,
 };
-use crate::{connect::Signer, terminal::in_words};
-
-/// A silent member delays a round by this time.
-const PATIENCE: Duration = Duration::from_secs(5);
+use crate::{
+    connect::Signer,
+    members::pool::{PATIENCE, ask_all},
+};
 
 pub async fn reports(signers: &mut [Signer], group: GroupId) -> Reports {
-    let asked = signers.iter_mut().map(|signer| async move {
-        let report = match timeout(PATIENCE, report(signer, group)).await {
-            Ok(report) => report.map_err(|error| in_words(&error)),
-            Err(_) => Err("it does not respond".to_owned()),
-        };
-        (signer.member.clone(), report)
-    });
-    join_all(asked).await.into_iter().collect()
+    ask_all(signers, async |signer| report(signer, group).await).await
 }
 
 /// A surplus request as each member that has it shows it. Silent members are removed from the list.

@@ -16,16 +16,15 @@ use tokio::time::{Instant, timeout};
 use super::compare::{MAX_UNFOUND, Report};
 use crate::{
     connect::{Signer, UrlFlags},
-    members::trust::{Reply, Trust, count, quoted},
+    members::{
+        pool::{PATIENCE, SEARCH_AGAIN, search},
+        trust::{Reply, Trust, count, quoted},
+    },
     terminal::in_words,
 };
 
-/// A member that hangs delays each round by this.
-const PATIENCE: Duration = Duration::from_secs(5);
 /// A member that responds slowly delays each round by at most this.
 const PATIENCE_IN_ALL: Duration = Duration::from_secs(10);
-/// A member that was down at the start may have joined the load balancer after this time.
-const SEARCH_AGAIN: Duration = Duration::from_secs(300);
 /// A batch of this many calls stays below a member's limits, and its response below the relayer's.
 const BATCH_CALLS: usize = 32;
 const BATCH_BYTES: usize = 128 * 1024;
@@ -133,9 +132,9 @@ impl Members {
             (self.token, self.searched) = (token, None);
         }
         if self.searched.is_none_or(|searched| searched.elapsed() > SEARCH_AGAIN) {
-            let signers = self.urls.signers(&self.token).await;
+            let signers = search(&self.urls, &self.token, MAX_RESPONSE_BYTES).await;
             self.all = Vec::from_iter(signers.into_iter().map(|signer| Member {
-                signer: signer.with_max_body_bytes(MAX_RESPONSE_BYTES),
+                signer,
                 member_id: 0,
                 waited: Duration::ZERO,
                 excluded: None,
