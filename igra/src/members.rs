@@ -1,4 +1,5 @@
 //! Asks several members, and decides which of them to believe.
 
 pub mod pool;
+pub mod replies;
 pub mod trust;

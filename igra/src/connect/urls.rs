@@ -145,16 +145,6 @@ impl UrlFlags {
         }
         Ok(Some(Signer::at(url, Some(member), Some(access.admin_token(member)?))))
     }
-
-    /// Fails if one member could respond at two URLs, or in the name of others behind a load balancer.
-    pub async fn check_separate(&self) -> Result<()> {
-        let why = "a single member could be dishonest, so each member needs its own --url";
-        for (place, MemberUrl { url, .. }) in self.url.iter().enumerate() {
-            ensure!(self.url[..place].iter().all(|it| it.url != *url), "{why}: {url} is given twice");
-            ensure!(Client::members_at(url).await.len() <= 1, "{why}: {url} leads to several members");
-        }
-        Ok(())
-    }
 }
 
 impl CompanionUrlFlags {

@@ -6,17 +6,9 @@ use igra_api::{
     Refusal,
     rpc::{TakenMessages, Validators},
 };
-use igra_config::{HexBytes, text::visible};
+use igra_config::HexBytes;
 
-/// The response of one member.
-#[derive(Clone, Debug)]
-pub struct Reply<T> {
-    /// The position of the member among the relayer's members.
-    pub place: usize,
-    /// The first position at which a member has the same name. Two URLs of one member thus count once.
-    pub member_id: usize,
-    pub value: T,
-}
+use super::replies::{Reply, count};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Trust {
@@ -26,12 +18,6 @@ pub struct Trust {
     needed: usize,
     /// f, but fewer than half of the members, or one of them could keep the others from being believed.
     liars: usize,
-}
-
-impl<T> Reply<T> {
-    pub fn with<U>(&self, value: U) -> Reply<U> {
-        Reply { place: self.place, member_id: self.member_id, value }
-    }
 }
 
 impl Trust {
@@ -88,36 +74,16 @@ impl Trust {
     }
 }
 
-/// How many different members have given a response that fits.
-pub fn count<T>(replies: &[Reply<T>], fits: impl Fn(&T) -> bool) -> usize {
-    BTreeSet::from_iter(replies.iter().filter(|it| fits(&it.value)).map(|it| it.member_id)).len()
-}
-
-/// How many different members have returned a result that fits.
-pub fn count_ok<T>(replies: &[Reply<Result<T, Refusal>>], fits: impl Fn(&T) -> bool) -> usize {
-    count(replies, |reply| reply.as_ref().is_ok_and(&fits))
-}
-
-/// A member's text as one short line, for the log and the state.
-pub fn quoted(text: &str) -> String {
-    format!("{:.500}", visible(text))
-}
-
 /// Signers of version 0.1 omit f, which reads as 0. It is at most 2q − n − 1, and that follows from n − q + 1.
 fn liars(list: &TakenMessages, members: usize) -> u8 {
     let most = (members + 1).saturating_sub(list.members_needed.saturating_mul(2));
     if list.liars_tolerated > 0 { list.liars_tolerated } else { u8::try_from(most).unwrap_or(u8::MAX) }
 }
 
-/// One response from each member.
-#[cfg(test)]
-pub fn from_each<T>(values: impl IntoIterator<Item = T>) -> Vec<Reply<T>> {
-    values.into_iter().enumerate().map(|(place, value)| Reply { place, member_id: place, value }).collect()
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::members::replies::from_each;
 
     fn reporting(numbers: &[(usize, u8)]) -> Vec<Reply<TakenMessages>> {
         let list = |&(needed, liars): &(usize, u8)| {

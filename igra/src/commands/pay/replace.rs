@@ -12,6 +12,7 @@ use igra_events::{command::Command, event_key};
 
 use crate::{
     connect::{Failures, Signer, Target, admin_commands, is_refusal},
+    members::replies::check_separate,
     payments::{
         Payer, is_done, known_ids, known_sources,
         replacements::{Replacement, id_after, ids_before},
@@ -49,7 +50,7 @@ pub async fn void(payer: &mut Payer, target: &Target, old: &str, timeout: Durati
     );
     let witnesses = payer.witnesses().await;
     if witnesses > 1 {
-        target.urls.check_separate().await?;
+        check_separate(&target.urls).await?;
     }
     let needed = witnesses.max(payer.members / 2 + 1);
     ensure!(

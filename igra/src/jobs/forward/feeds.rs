@@ -3,13 +3,14 @@
 //! The client packages credit a deposit only if enough members agree on it, so that many must record its account.
 
 use std::{
-    collections::{BTreeMap, BTreeSet},
+    collections::BTreeMap,
     time::{Duration, Instant},
 };
 
-use igra_config::text::visible;
-
-use crate::jobs::{BLOCKS_PER_SECOND, MAX_LAG};
+use crate::{
+    jobs::{BLOCKS_PER_SECOND, MAX_LAG},
+    members::replies::{SAME_MEMBER, distinct, list_faults},
+};
 
 /// The feed of a new group stands still until its first block is final. Any feed may stand still for this much longer.
 const PATIENCE: Duration = Duration::from_secs(3_600);
@@ -65,31 +66,32 @@ impl Feeds {
 
     /// Why nothing may be forwarded while the forwarder's Kaspa node is at this DAA score.
     pub fn obstacle(&self, daa_score: u64, now: Instant) -> Option<String> {
-        let (mut recording, mut faults) = (BTreeSet::<String>::new(), Vec::new());
-        for (member, feed) in &self.feeds {
-            let fault = match &feed.report {
-                Err(cause) => cause.as_str(),
-                Ok(report) if daa_score.saturating_sub(report.daa_score) > MAX_LAG => {
-                    "it is more than a minute behind the chain"
-                }
-                Ok(_) if now.duration_since(feed.advanced) > self.patience => "its feed does not advance",
-                Ok(report) if recording.contains(&report.name) => "another --url leads to the same member",
-                Ok(report) => {
-                    recording.insert(report.name.clone());
-                    continue;
-                }
-            };
-            faults.push(format!("{:.400}", visible(&format!("{member}: {fault}"))));
-        }
+        let checked = self.feeds.iter().map(|(member, feed)| (member, self.check(feed, daa_score, now)));
+        let current = checked.clone().filter_map(|(member, report)| Some((member, report.ok()?)));
+        // The first URL of a member counts.
+        let recording = distinct(current.rev(), |report| report.name.as_str());
         let (found, needed) = (recording.len(), self.needed);
         if found >= needed {
             return None;
         }
-        let cause =
-            if faults.is_empty() { "the others have not responded".to_owned() } else { faults.join("; ") };
+        let others = checked.filter(|(member, _)| !recording.contains_key(member));
+        let cause = list_faults(others.map(|(member, report)| (member, report.err().unwrap_or(SAME_MEMBER))))
+            .unwrap_or_else(|| "the others have not responded".to_owned());
         Some(format!(
             "too few members would record which account has paid: {found} instead of {needed} ({cause})"
         ))
+    }
+
+    /// The feed's report, or why it does not count.
+    fn check<'a>(&self, feed: &'a Feed, daa_score: u64, now: Instant) -> Result<&'a Report, &'a str> {
+        match &feed.report {
+            Err(cause) => Err(cause.as_str()),
+            Ok(report) if daa_score.saturating_sub(report.daa_score) > MAX_LAG => {
+                Err("it is more than a minute behind the chain")
+            }
+            Ok(_) if now.duration_since(feed.advanced) > self.patience => Err("its feed does not advance"),
+            Ok(report) => Ok(report),
+        }
     }
 }
 

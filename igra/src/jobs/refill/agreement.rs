@@ -2,12 +2,17 @@
 
 use std::collections::BTreeMap;
 
-use igra_config::text::visible;
 use igra_group::{Group, Sompi};
 use igra_scripts::reserve::Reserve;
 
 use super::{admin::Trouble, decide::Marks};
-use crate::{jobs::MAX_LAG, members::pool::members_needed};
+use crate::{
+    jobs::MAX_LAG,
+    members::{
+        pool::members_needed,
+        replies::{self, list_faults},
+    },
+};
 
 /// How many members the job needs.
 #[derive(Clone, Copy, Debug)]
@@ -105,8 +110,7 @@ impl Report {
 /// The reports that fit, one for each name.
 fn distinct(reports: &Reports, fits: impl Fn(&Report) -> bool) -> BTreeMap<&String, &Report> {
     let given = reports.iter().filter_map(|(member, report)| Some((member, report.as_ref().ok()?)));
-    let by_name = given.filter(|(_, report)| fits(report)).map(|(member, it)| (&it.name, (member, it)));
-    BTreeMap::from_iter(by_name).into_values().collect()
+    replies::distinct(given.filter(|(_, report)| fits(report)), |report| report.name.as_str())
 }
 
 /// The largest value that so many members report or exceed.
@@ -119,17 +123,15 @@ fn reached_by<T: Ord + Default>(members: usize, values: impl Iterator<Item = T>)
 /// Says why each of the other members does not count.
 fn faults(reports: &Reports, agreeing: &BTreeMap<&String, &Report>, daa_score: u64) -> String {
     let others = reports.iter().filter(|(member, _)| !agreeing.contains_key(member));
-    let faults = Vec::from_iter(others.map(|(member, report)| {
+    let faults = list_faults(others.map(|(member, report)| {
         let fault = match report {
             Err(cause) => cause.as_str(),
-            Ok(report) if agreeing.values().any(|it| it.name == report.name) => {
-                "another --url leads to the same member"
-            }
+            Ok(report) if agreeing.values().any(|it| it.name == report.name) => replies::SAME_MEMBER,
             Ok(report) => report.fault(daa_score).unwrap_or("its policy differs in the reserve"),
         };
-        format!("{:.400}", visible(&format!("{member}: {fault}")))
+        (member, fault)
     }));
-    if faults.is_empty() { "--url leads to no others".to_owned() } else { faults.join("; ") }
+    faults.unwrap_or_else(|| "--url leads to no others".to_owned())
 }
 
 #[cfg(test)]

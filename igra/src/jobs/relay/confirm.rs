@@ -21,7 +21,10 @@ use super::{
     members::Ask,
     state::State,
 };
-use crate::members::trust::{Reply, Trust, count, count_ok};
+use crate::members::{
+    replies::{Reply, count, count_ok},
+    trust::Trust,
+};
 
 /// A member is asked for further proofs only if this many were valid.
 const AT_ONCE: usize = 32;

@@ -28,7 +28,10 @@ use super::{
     takeover,
 };
 use crate::{
-    members::trust::{Reply, Trust, count_ok},
+    members::{
+        replies::{Reply, count_ok},
+        trust::Trust,
+    },
     terminal::{Progress, in_words},
 };
 

@@ -5,7 +5,7 @@ use std::{collections::BTreeMap, time::Duration};
 use anyhow::{Context, Result, anyhow};
 use futures::future::join_all;
 use igra_api::{
-    Client, ErrorCode, Refusal,
+    ErrorCode, Refusal,
     client::Token,
     rpc::{self, ByRoute, TakenMessages},
 };
@@ -18,7 +18,8 @@ use crate::{
     connect::{Signer, UrlFlags},
     members::{
         pool::{PATIENCE, SEARCH_AGAIN, search},
-        trust::{Reply, Trust, count, quoted},
+        replies::{Reply, count, quoted, shared_urls},
+        trust::Trust,
     },
     terminal::in_words,
 };
@@ -171,22 +172,11 @@ impl Members {
     /// One member could respond at two URLs, or in the name of others behind a load balancer. A dishonest member can make
     /// its own URL look like that, so the other URLs stay in use.
     async fn exclude_shared_urls(&mut self) {
-        let urls = Vec::from_iter(self.urls.url.iter().map(|it| &it.url));
-        let found = join_all(urls.iter().map(|url| timeout(PATIENCE_IN_ALL, Client::members_at(url)))).await;
+        let causes = shared_urls(&self.urls, PATIENCE_IN_ALL).await;
         for (place, member) in self.all.iter_mut().enumerate() {
             // Several members may be behind the only URL.
-            let place = place.min(urls.len() - 1);
-            let fault = match &found[place] {
-                _ if urls[..place].contains(&urls[place]) => "is given twice",
-                Ok(names) if names.len() <= 1 => continue,
-                Ok(_) => "leads to several members",
-                Err(_) => "responds too slowly to show that it leads to one member",
-            };
-            member.excluded = Some(format!(
-                "a single member could be dishonest, so each member needs its own --url: {} {fault}",
-                urls[place]
-            ));
-            member.failure = member.excluded.clone();
+            let Some(cause) = &causes[place.min(causes.len() - 1)] else { continue };
+            (member.excluded, member.failure) = (Some(cause.clone()), Some(cause.clone()));
         }
         self.is_probed = true;
     }

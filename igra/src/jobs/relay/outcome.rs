@@ -6,7 +6,10 @@ use igra_api::{
 };
 
 use super::state::Waits;
-use crate::members::trust::{Reply, Trust, count, count_ok, quoted};
+use crate::members::{
+    replies::{Reply, count, count_ok, quoted},
+    trust::Trust,
+};
 
 /// A bridge may have many messages from before the group's time, and `firstNonce` is never lowered.
 const TOO_OLD: Outcome = Outcome::Over("nonce_too_low");
@@ -118,7 +121,7 @@ mod tests {
     use serde_json::json;
 
     use super::*;
-    use crate::members::trust::from_each;
+    use crate::members::replies::from_each;
 
     #[test]
     fn a_refusal_that_a_policy_can_lift_neither_ends_a_message_nor_lets_it_be_dismissed() {

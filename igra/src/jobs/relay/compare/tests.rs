@@ -21,7 +21,10 @@ use crate::{
         members::{Ask, Replies},
         state::Pending,
     },
-    members::trust::{Reply, Trust, from_each},
+    members::{
+        replies::{Reply, from_each},
+        trust::Trust,
+    },
 };
 
 /// Nonces up to this one were read. The route has every even one from 2 on.
