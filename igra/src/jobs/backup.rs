@@ -26,7 +26,7 @@ use crate::{
     backup::{About, Damaged, History, Hold, Place, Saved, history, hold, is_needless_stop, place, saved},
     cluster::{ClusterFlags, GroupName},
     connect::{Signer, group_view},
-    members::pool::members_needed,
+    members::trust::members_needed,
     terminal::{Output, Progress, in_words, now},
 };
 

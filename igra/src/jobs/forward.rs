@@ -52,7 +52,7 @@ use crate::{
     deposits::{each_utxo, waiting::ForwardDepths, with_margin},
     jobs::run::{RECONNECT, with_node},
     kaspad::{Kaspad, NodeFlags, Submitted},
-    members::pool::{Pool, members_needed},
+    members::{pool::Pool, trust::members_needed},
     terminal::Progress,
     wallet::WalletFlags,
 };

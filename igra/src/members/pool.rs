@@ -9,7 +9,6 @@ use std::{
 use anyhow::{Result, ensure};
 use futures::future::join_all;
 use igra_api::client::Token;
-use igra_group::{Quorum, Threshold};
 use tokio::time::{sleep, timeout};
 
 use crate::{
@@ -30,11 +29,6 @@ pub struct Pool {
     urls: UrlFlags,
     token: Option<Token>,
     needed: usize,
-}
-
-/// One more than the dishonest members that the group tolerates, and at least two, as in the client packages.
-pub fn members_needed(threshold: Threshold, quorum: Quorum) -> usize {
-    usize::from((quorum.tolerates_lying(threshold) + 1).max(threshold.members().min(2)))
 }
 
 impl Pool {
@@ -106,7 +100,6 @@ mod tests {
     use std::fs;
 
     use clap::Parser;
-    use igra_group::Network;
 
     use super::*;
 
@@ -114,18 +107,6 @@ mod tests {
     struct Flags {
         #[command(flatten)]
         urls: UrlFlags,
-    }
-
-    #[test]
-    fn as_many_members_are_needed_as_the_client_packages_need_to_agree() {
-        for (m, n, q, needed) in
-            [(1, 1, 1, 1), (1, 2, 2, 2), (2, 3, 2, 2), (3, 4, 3, 2), (3, 5, 4, 3), (2, 5, 5, 2)]
-        {
-            let threshold = Threshold::new(Network::Simnet, m, n).unwrap();
-            let quorum = Quorum::new(threshold, Some(q)).unwrap();
-
-            assert_eq!(members_needed(threshold, quorum), needed, "{m}-of-{n} with quorum {q}");
-        }
     }
 
     #[tokio::test]

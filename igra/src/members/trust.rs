@@ -1,15 +1,17 @@
-//! Decides how many members must say a thing before the relayer believes it.
+//! Decides how many members must say a thing before a job or a command believes it.
 
 use std::collections::BTreeSet;
 
 use igra_api::{
-    Refusal,
+    GroupAnswer, Refusal,
     rpc::{TakenMessages, Validators},
 };
 use igra_config::HexBytes;
+use igra_group::{Group, Network, Quorum, Threshold};
 
 use super::replies::{Reply, count};
 
+/// The numbers of the relayer, which knows the group only from the members' reports.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Trust {
     /// The relayer's members, whether they respond or not.
@@ -18,6 +20,15 @@ pub struct Trust {
     needed: usize,
     /// f, but fewer than half of the members, or one of them could keep the others from being believed.
     liars: usize,
+}
+
+/// The numbers of the refill job, which has the group's configuration.
+#[derive(Clone, Copy, Debug)]
+pub struct Thresholds {
+    /// So many must be working, and have the same reserve.
+    pub quorum: usize,
+    /// Among so many members, at least one is honest.
+    pub witnesses: usize,
 }
 
 impl Trust {
@@ -52,7 +63,7 @@ impl Trust {
 
     /// One of this many members is honest. A group that tolerates no dishonest member has two running too.
     pub fn witnesses(self) -> usize {
-        (self.liars + 1).max(self.members.min(2))
+        witnesses(self.liars, self.members)
     }
 
     /// Every quorum includes an honest one of this many members.
@@ -74,6 +85,33 @@ impl Trust {
     }
 }
 
+impl Thresholds {
+    pub fn of(group: &Group) -> Self {
+        Self {
+            quorum: group.quorum().get().into(),
+            witnesses: members_needed(group.threshold(), group.quorum()),
+        }
+    }
+}
+
+/// One more than the dishonest members that the group tolerates, and at least two, as in the client packages.
+pub fn members_needed(threshold: Threshold, quorum: Quorum) -> usize {
+    witnesses(quorum.tolerates_lying(threshold).into(), threshold.members().into())
+}
+
+/// One more than the most dishonest members that the caller or any member allows for. This can be a single member.
+pub fn strictest_witnesses(views: &[GroupAnswer], network: Network, known_liars: u8) -> usize {
+    let tolerated = |view: &GroupAnswer| {
+        let threshold = Threshold::new(network, view.threshold, view.members.len()).ok()?;
+        Some(Quorum::new(threshold, Some(view.quorum)).ok()?.tolerates_lying(threshold))
+    };
+    usize::from(views.iter().filter_map(tolerated).fold(known_liars, u8::max)) + 1
+}
+
+fn witnesses(liars: usize, members: usize) -> usize {
+    (liars + 1).max(members.min(2))
+}
+
 /// Signers of version 0.1 omit f, which reads as 0. It is at most 2q − n − 1, and that follows from n − q + 1.
 fn liars(list: &TakenMessages, members: usize) -> u8 {
     let most = (members + 1).saturating_sub(list.members_needed.saturating_mul(2));
@@ -90,6 +128,18 @@ mod tests {
             TakenMessages::new(false, Vec::new(), None, String::new(), needed, liars)
         };
         from_each(numbers.iter().map(list))
+    }
+
+    #[test]
+    fn as_many_members_are_needed_as_the_client_packages_need_to_agree() {
+        for (m, n, q, needed) in
+            [(1, 1, 1, 1), (1, 2, 2, 2), (2, 3, 2, 2), (3, 4, 3, 2), (3, 5, 4, 3), (2, 5, 5, 2)]
+        {
+            let threshold = Threshold::new(Network::Simnet, m, n).unwrap();
+            let quorum = Quorum::new(threshold, Some(q)).unwrap();
+
+            assert_eq!(members_needed(threshold, quorum), needed, "{m}-of-{n} with quorum {q}");
+        }
     }
 
     #[test]

@@ -7,11 +7,12 @@ use clap::Args;
 use igra_api::GroupAnswer;
 use igra_config::PolicyFile;
 use igra_crds::convert::group_of;
-use igra_group::{GroupId, Quorum, Threshold};
+use igra_group::GroupId;
 
 use crate::{
     connect::{ClusterGroup, Signer, Target, group_view},
     keys::{Credentials, KeyFile},
+    members::trust::strictest_witnesses,
     payments::{
         lookup::known_sources,
         request::{Source, Wallet},
@@ -119,14 +120,10 @@ impl Payer {
         group_view::of_each(&mut self.signers).await
     }
 
-    /// How many members must say a thing, so that an honest one is among them. The strictest answer counts.
+    /// How many members must say a thing, so that an honest one is among them.
     pub async fn witnesses(&mut self) -> usize {
-        let network = self.wallet.network;
-        let liars = |view: &GroupAnswer| {
-            let threshold = Threshold::new(network, view.threshold, view.members.len()).ok()?;
-            Some(Quorum::new(threshold, Some(view.quorum)).ok()?.tolerates_lying(threshold))
-        };
-        usize::from(self.views().await.iter().filter_map(liars).fold(self.liars, u8::max)) + 1
+        let views = self.views().await;
+        strictest_witnesses(&views, self.wallet.network, self.liars)
     }
 
     /// The group whose place this one has taken. Fails while its coins have not come, because it may still pay.

@@ -2,26 +2,17 @@
 
 use std::collections::BTreeMap;
 
-use igra_group::{Group, Sompi};
+use igra_group::Sompi;
 use igra_scripts::reserve::Reserve;
 
 use super::{admin::Trouble, decide::Marks};
 use crate::{
     jobs::MAX_LAG,
     members::{
-        pool::members_needed,
         replies::{self, list_faults},
+        trust::Thresholds,
     },
 };
-
-/// How many members the job needs.
-#[derive(Clone, Copy, Debug)]
-pub struct Trust {
-    /// So many must be working, and have the same reserve.
-    pub quorum: usize,
-    /// Among so many members, at least one is honest.
-    pub witnesses: usize,
-}
 
 /// What one member says.
 #[derive(Clone, Debug)]
@@ -55,44 +46,34 @@ pub struct Agreement {
 /// Why the job moves no funds.
 pub type Pause = (Trouble, String);
 
-impl Trust {
-    pub fn of(group: &Group) -> Self {
-        Self {
-            quorum: group.quorum().get().into(),
-            witnesses: members_needed(group.threshold(), group.quorum()),
-        }
+/// `daa_score` is that of the job's Kaspa node.
+pub fn agree(thresholds: Thresholds, reports: &Reports, daa_score: u64) -> Result<Agreement, Pause> {
+    let stopped = distinct(reports, |report| report.stop.is_some());
+    let working = distinct(reports, |report| report.fault(daa_score).is_none());
+    let alike = |to: &Report| distinct(reports, |it| it.fault(daa_score).is_none() && it.terms == to.terms);
+    let agreeing = working.values().map(|it| alike(it)).max_by_key(BTreeMap::len).unwrap_or_default();
+    let (found, quorum) = (agreeing.len(), thresholds.quorum);
+    if stopped.len() >= thresholds.witnesses || (found < quorum && found + stopped.len() >= quorum) {
+        return Err((Trouble::Stopped, faults(reports, &agreeing, daa_score)));
     }
-
-    /// `daa_score` is that of the job's Kaspa node.
-    pub fn agree(self, reports: &Reports, daa_score: u64) -> Result<Agreement, Pause> {
-        let stopped = distinct(reports, |report| report.stop.is_some());
-        let working = distinct(reports, |report| report.fault(daa_score).is_none());
-        let alike =
-            |to: &Report| distinct(reports, |it| it.fault(daa_score).is_none() && it.terms == to.terms);
-        let agreeing = working.values().map(|it| alike(it)).max_by_key(BTreeMap::len).unwrap_or_default();
-        let (found, quorum) = (agreeing.len(), self.quorum);
-        if stopped.len() >= self.witnesses || (found < quorum && found + stopped.len() >= quorum) {
-            return Err((Trouble::Stopped, faults(reports, &agreeing, daa_score)));
-        }
-        if found < quorum {
-            let faults = faults(reports, &agreeing, daa_score);
-            let cause = format!("too few members respond and agree: {found} instead of {quorum} ({faults})");
-            return Err((Trouble::Members, cause));
-        }
-        let Some((reserve, marks)) = agreeing.values().find_map(|it| it.terms.clone()) else {
-            let cause = "the policy in force has no reserve: add the block that `igra reserve new` prints, and wait \
-                         for the policy's timelock";
-            return Err((Trouble::Policy, cause.to_owned()));
-        };
-        Ok(Agreement {
-            members: agreeing.keys().map(|it| (*it).clone()).collect(),
-            reserve,
-            marks,
-            read_through: reached_by(quorum, agreeing.values().map(|it| it.daa_score)),
-            needed: reached_by(self.witnesses, agreeing.values().map(|it| it.needed)),
-            spare: reached_by(quorum, agreeing.values().map(|it| it.spare)),
-        })
+    if found < quorum {
+        let faults = faults(reports, &agreeing, daa_score);
+        let cause = format!("too few members respond and agree: {found} instead of {quorum} ({faults})");
+        return Err((Trouble::Members, cause));
     }
+    let Some((reserve, marks)) = agreeing.values().find_map(|it| it.terms.clone()) else {
+        let cause = "the policy in force has no reserve: add the block that `igra reserve new` prints, and wait \
+                     for the policy's timelock";
+        return Err((Trouble::Policy, cause.to_owned()));
+    };
+    Ok(Agreement {
+        members: agreeing.keys().map(|it| (*it).clone()).collect(),
+        reserve,
+        marks,
+        read_through: reached_by(quorum, agreeing.values().map(|it| it.daa_score)),
+        needed: reached_by(thresholds.witnesses, agreeing.values().map(|it| it.needed)),
+        spare: reached_by(quorum, agreeing.values().map(|it| it.spare)),
+    })
 }
 
 impl Report {
@@ -138,7 +119,7 @@ fn faults(reports: &Reports, agreeing: &BTreeMap<&String, &Report>, daa_score: u
 mod tests {
     use super::{super::decide::tests::MARKS, *};
 
-    const THREE_OF_FOUR: Trust = Trust { quorum: 3, witnesses: 2 };
+    const THREE_OF_FOUR: Thresholds = Thresholds { quorum: 3, witnesses: 2 };
     const NOW: u64 = 10_000;
 
     type Change = fn(&mut Report);
@@ -227,6 +208,6 @@ mod tests {
             change(&mut report);
             reports.insert(place.to_string(), Ok(report));
         }
-        THREE_OF_FOUR.agree(&reports, NOW)
+        super::agree(THREE_OF_FOUR, &reports, NOW)
     }
 }

@@ -15,7 +15,7 @@ use tokio::time::sleep;
 
 use super::{
     admin::{Admin, Trouble},
-    agreement::{Agreement, Pause, Trust},
+    agreement::{Agreement, Pause, agree},
     decide::{Decision, Facts, decide},
     members,
     mempool::Mempool,
@@ -25,7 +25,7 @@ use crate::{
     connect::{Signer, is_refusal},
     jobs::run::{RECONNECT, with_node},
     kaspad::{Kaspad, NodeFlags, Submitted},
-    members::pool::Pool,
+    members::{pool::Pool, trust::Thresholds},
     reserve::{balances::Balances, key::Key},
     terminal::{in_words, now},
 };
@@ -97,11 +97,11 @@ impl Job {
 
     /// Fails only if the Kaspa node does.
     async fn round(&mut self, node: &Kaspad, signers: &mut [Signer]) -> Result<()> {
-        let (before, trust) = (self.before.take(), Trust::of(&self.group));
+        let (before, thresholds) = (self.before.take(), Thresholds::of(&self.group));
         let reports = members::reports(signers, self.group.id()).await;
         let daa_score = node.daa_score().await?;
         let Agreement { members: agreeing, read_through, reserve, marks, needed, spare } =
-            match trust.agree(&reports, daa_score).and_then(|agreed| self.check(agreed)) {
+            match agree(thresholds, &reports, daa_score).and_then(|agreed| self.check(agreed)) {
                 Ok(agreed) => agreed,
                 Err(pause) => {
                     self.admin.show_only(&[pause]);
@@ -115,7 +115,7 @@ impl Job {
         let mut signers = Vec::from_iter(signers.iter_mut().filter(|it| agreeing.contains(&it.member)));
         let look_up =
             async |number| members::look_up(&mut signers, surplus::id(&reserve.address(), number)).await;
-        let last = Last::find(self.last_number, trust.witnesses, look_up).await;
+        let last = Last::find(self.last_number, thresholds.witnesses, look_up).await;
         let last_surplus = last.stage(daa_score.saturating_sub(self.group.depths().settled));
         self.mempool.note(&node.mempool(reserve.script()).await?, reserve.script(), Instant::now());
         let began = Instant::now();
