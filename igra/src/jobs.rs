@@ -7,7 +7,6 @@ mod health;
 pub mod refill;
 pub mod relay;
 mod run;
-mod troubles;
 
 const BLOCKS_PER_SECOND: u64 = 10;
 /// How far a member may be behind the job's Kaspa node, in DAA score.

@@ -1,18 +1,132 @@
-//! Serves the metrics and the health of a command that runs as a service: backups, relayer, forwarder or refill job.
+//! Serves the metrics and probes of a job, and shows what keeps it from its work: there, and in its log.
 
-use std::net::SocketAddr;
+use std::{
+    collections::BTreeMap,
+    mem,
+    net::SocketAddr,
+    num::NonZeroU32,
+    time::{Duration, Instant},
+};
 
 use anyhow::{Context, Result};
 use axum::{Json, Router, extract::State, http::StatusCode, routing::get};
+use governor::{DefaultDirectRateLimiter, Quota, RateLimiter};
 use igra_api::{CheckStatus, Health, HealthCheck};
-use prometheus::{Registry, TextEncoder};
+use prometheus::{IntGaugeVec, Opts, Registry, TextEncoder, register_int_gauge_vec_with_registry};
 use serde_json::Map;
 use tokio::{net::TcpListener, sync::watch};
 
-/// Why the service does not do its work. The operator copies this into a condition, so it must hold no secret.
+use crate::terminal::Progress;
+
+/// The log gets at most one line about each kind of trouble in this time.
+const QUIET: Duration = Duration::from_secs(10);
+const STARTING: &str = "not connected yet";
+/// A member can change the cause of a trouble in every round. After this many lines, the log gets one a minute about it.
+const BURST: NonZeroU32 = NonZeroU32::new(60).expect("60 is not 0");
+
+/// Why the job does not do its work. The operator copies this into a condition, so it must hold no secret.
 pub type Failure = watch::Sender<Option<String>>;
 
-/// The service is not ready until its first failure, `starting`, is cleared. `/health` shows that one as a warning.
+/// The kinds of trouble of one job.
+pub trait Kind: Copy + Ord + 'static {
+    /// [`Troubles`] starts with the first one.
+    const ALL: &'static [Self];
+
+    /// The alerts in `manifests/monitoring/rules.yaml` match these labels.
+    fn label(self) -> &'static str;
+
+    /// Whether the job is not ready meanwhile.
+    fn pauses(self) -> bool;
+
+    /// The words in front of the cause.
+    fn effect(self) -> &'static str;
+}
+
+pub struct Troubles<K> {
+    /// The cause of each present trouble.
+    causes: BTreeMap<K, String>,
+    /// The last cause that the log shows, and since when.
+    logged: BTreeMap<K, (Option<String>, Instant)>,
+    failure: Failure,
+    warning: Failure,
+    gauge: IntGaugeVec,
+}
+
+/// How one kind of trouble stands at the relayer, which logs changes in bursts, and updates its probes once a round.
+pub struct Course {
+    pub cause: Option<String>,
+    /// The cause that the log shows.
+    logged: Option<String>,
+    lines: DefaultDirectRateLimiter,
+}
+
+impl<K: Kind> Troubles<K> {
+    /// Serves the probes and the registry, to which it adds a gauge for each kind.
+    pub async fn serve(listen: Option<SocketAddr>, registry: &Registry, gauge: Opts) -> Result<Self> {
+        let warning = Failure::default();
+        let troubles = Self {
+            causes: K::ALL.iter().take(1).map(|kind| (*kind, STARTING.to_owned())).collect(),
+            logged: BTreeMap::new(),
+            failure: serve_with_warning(listen, registry.clone(), STARTING, warning.clone()).await?,
+            warning,
+            gauge: register_int_gauge_vec_with_registry!(gauge, &["kind"], registry)?,
+        };
+        troubles.show();
+        Ok(troubles)
+    }
+
+    /// Notes that a trouble has this cause, or is over.
+    pub fn note(&mut self, kind: K, cause: Option<String>) {
+        self.causes.remove(&kind);
+        self.causes.extend(cause.clone().map(|cause| (kind, cause)));
+        for (pauses, shown) in [(true, &self.failure), (false, &self.warning)] {
+            let first = self.causes.iter().find(|(kind, _)| kind.pauses() == pauses);
+            shown.send_replace(first.map(|(kind, cause)| format!("{}: {cause}", kind.effect())));
+        }
+        self.show();
+        self.log(kind, cause);
+    }
+
+    fn show(&self) {
+        for kind in K::ALL {
+            self.gauge.with_label_values(&[kind.label()]).set(self.causes.contains_key(kind).into());
+        }
+    }
+
+    fn log(&mut self, kind: K, cause: Option<String>) {
+        let (before, may_log) = match self.logged.get(&kind) {
+            Some((before, since)) => (before.clone(), since.elapsed() >= QUIET),
+            None => (None, true),
+        };
+        if cause == before || !may_log {
+            return;
+        }
+        log_change(kind, &before.unwrap_or_default(), cause.as_deref());
+        self.logged.insert(kind, (cause, Instant::now()));
+    }
+}
+
+impl Course {
+    pub fn new() -> Self {
+        let lines = RateLimiter::direct(Quota::per_minute(NonZeroU32::MIN).allow_burst(BURST));
+        Self { cause: None, logged: None, lines }
+    }
+
+    pub fn note(&mut self, kind: impl Kind, cause: Option<String>) {
+        if let Some(before) = self.change(cause) {
+            log_change(kind, &before, self.cause.as_deref());
+        }
+    }
+
+    /// If the log gets a line, returns the cause that it has shown until now.
+    fn change(&mut self, cause: Option<String>) -> Option<String> {
+        self.cause.clone_from(&cause);
+        let is_news = cause != self.logged && self.lines.check().is_ok();
+        is_news.then(|| mem::replace(&mut self.logged, cause).unwrap_or_default())
+    }
+}
+
+/// The job is not ready until its first failure, `starting`, is cleared. `/health` shows that one as a warning.
 ///
 /// The server shares the command's only thread, and each of the command's waits has a timeout. So a response shows that the
 /// command is alive.
@@ -24,8 +138,8 @@ pub async fn serve(
     serve_with_warning(listen, registry, starting, Failure::default()).await
 }
 
-/// The same for a service that stays ready while a part of its work fails. `/health` shows that failure as a warning.
-pub async fn serve_with_warning(
+/// The same for a job that stays ready while a part of its work fails. `/health` shows that failure as a warning.
+async fn serve_with_warning(
     listen: Option<SocketAddr>,
     registry: Registry,
     starting: &'static str,
@@ -68,6 +182,13 @@ async fn ready(State(failure): State<Failure>) -> (StatusCode, String) {
     }
 }
 
+fn log_change(kind: impl Kind, before: &str, cause: Option<&str>) {
+    match cause {
+        Some(cause) => Progress::new().warn(format!("{}: {cause}", kind.effect())),
+        None => Progress::new().done(format!("resolved: {before}")),
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use igra_api::{Client, routes};
@@ -88,5 +209,15 @@ mod tests {
 
         assert_eq!((before.status, before.message.as_str()), (CheckStatus::Fail, "no bucket"));
         assert_eq!(after.status, CheckStatus::Pass);
+    }
+
+    #[test]
+    fn a_cause_that_keeps_changing_does_not_flood_the_log_and_the_metric_stays_right() {
+        let mut course = Course::new();
+
+        let lines = (0..10_000).filter_map(|round: u32| course.change(Some(round.to_string()))).count();
+        course.change(None);
+
+        assert!((60..100).contains(&lines) && course.cause.is_none(), "{lines}");
     }
 }

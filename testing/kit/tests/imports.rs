@@ -91,9 +91,7 @@ fn nothing_in_igra_uses_a_command_and_only_commands_use_a_job() {
         "web",
     ];
     let mut between_jobs = between_children(&imports, "jobs");
-    between_jobs.retain(|import| {
-        !["jobs::health", "jobs::run", "jobs::troubles"].iter().any(|it| import.ends_with(it))
-    });
+    between_jobs.retain(|import| !["jobs::health", "jobs::run"].iter().any(|it| import.ends_with(it)));
 
     assert_eq!(between_jobs, NONE);
     assert_eq!(upward(&imports, &[&shared, &["jobs"], &["commands"]]), NONE);

@@ -15,7 +15,7 @@ use crate::{
     deposits::waiting::State,
     jobs::{
         BLOCKS_PER_SECOND,
-        troubles::{Kind, Troubles},
+        health::{Kind, Troubles},
     },
     terminal::{Bar, Progress, now},
 };

@@ -14,7 +14,7 @@ use super::decide::{Facts, Marks};
 use crate::{
     jobs::{
         BLOCKS_PER_SECOND,
-        troubles::{Kind, Troubles},
+        health::{Kind, Troubles},
     },
     terminal::{Progress, now, time},
 };

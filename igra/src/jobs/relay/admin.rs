@@ -1,9 +1,8 @@
 //! Shows how a relay is: as metrics and probes, and as one line of its log whenever a trouble begins, changes or ends.
 
-use std::{collections::BTreeMap, mem, net::SocketAddr, num::NonZeroU32};
+use std::{collections::BTreeMap, net::SocketAddr};
 
 use anyhow::Result;
-use governor::{DefaultDirectRateLimiter, Quota, RateLimiter};
 use prometheus::{
     IntCounterVec, IntGauge, IntGaugeVec, Opts, Registry, register_int_counter_vec_with_registry,
     register_int_gauge_vec_with_registry, register_int_gauge_with_registry,
@@ -13,10 +12,7 @@ use super::{
     scan::Scanner,
     state::{Pending, State, Waits},
 };
-use crate::{
-    jobs::health::{self, Failure},
-    terminal::Progress,
-};
+use crate::jobs::health::{self, Course, Failure, Kind};
 
 /// With any but `Validator`, `Member` and `Unconfirmed`, nothing is delivered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -31,17 +27,7 @@ pub enum Trouble {
     Takeover,
 }
 
-/// The alerts in `manifests/monitoring/rules.yaml` match these labels, and those of [`WAITS`].
-const TROUBLES: [(Trouble, &str); 8] = [
-    (Trouble::Origin, "origin"),
-    (Trouble::Reorganisation, "reorganisation"),
-    (Trouble::Flag, "flag"),
-    (Trouble::Validator, "validator"),
-    (Trouble::Member, "member"),
-    (Trouble::Members, "members"),
-    (Trouble::Unconfirmed, "unconfirmed"),
-    (Trouble::Takeover, "takeover"),
-];
+/// The alerts in `manifests/monitoring/rules.yaml` match these labels.
 const WAITS: [(Option<Waits>, &str); 7] = [
     (None, "new"),
     (Some(Waits::Origin), "origin"),
@@ -51,9 +37,6 @@ const WAITS: [(Option<Waits>, &str); 7] = [
     (Some(Waits::Finality), "finality"),
     (Some(Waits::Unpayable), "unpayable"),
 ];
-
-/// A member can change the cause of a trouble in every round. After this many lines, the log gets one a minute about it.
-const BURST: NonZeroU32 = NonZeroU32::new(60).expect("60 is not 0");
 
 const PAUSED: &str = "deliveries are paused";
 
@@ -68,16 +51,36 @@ pub struct Admin {
     head: IntGauge,
 }
 
-/// How one kind of trouble stands.
-struct Course {
-    cause: Option<String>,
-    /// The cause that the log shows.
-    logged: Option<String>,
-    lines: DefaultDirectRateLimiter,
-}
+impl Kind for Trouble {
+    const ALL: &'static [Self] = &[
+        Self::Origin,
+        Self::Reorganisation,
+        Self::Flag,
+        Self::Validator,
+        Self::Member,
+        Self::Members,
+        Self::Unconfirmed,
+        Self::Takeover,
+    ];
 
-impl Trouble {
-    fn result(self) -> &'static str {
+    fn label(self) -> &'static str {
+        match self {
+            Self::Origin => "origin",
+            Self::Reorganisation => "reorganisation",
+            Self::Flag => "flag",
+            Self::Validator => "validator",
+            Self::Member => "member",
+            Self::Members => "members",
+            Self::Unconfirmed => "unconfirmed",
+            Self::Takeover => "takeover",
+        }
+    }
+
+    fn pauses(self) -> bool {
+        self.effect() == PAUSED
+    }
+
+    fn effect(self) -> &'static str {
         match self {
             Self::Validator => "continuing without a validator",
             Self::Member => "continuing without a member",
@@ -117,13 +120,7 @@ impl Admin {
 
     /// Notes that a trouble has this cause now, or is over.
     pub fn note(&mut self, trouble: Trouble, cause: Option<String>) {
-        let course = self.troubles.entry(trouble).or_insert_with(Course::new);
-        let Some(before) = course.change(cause.clone()) else { return };
-        let result = trouble.result();
-        match cause {
-            Some(cause) => Progress::new().warn(format!("{result}: {cause}")),
-            None => Progress::new().done(format!("resolved: {before}")),
-        }
+        self.troubles.entry(trouble).or_insert_with(Course::new).note(trouble, cause);
     }
 
     pub fn count(&self, result: &str) {
@@ -131,12 +128,12 @@ impl Admin {
     }
 
     pub fn show(&self, state: &State, scanner: &Scanner) {
-        let mut pausing = self.troubles.iter().filter(|(trouble, _)| trouble.result() == PAUSED);
+        let mut pausing = self.troubles.iter().filter(|(trouble, _)| trouble.pauses());
         let cause = pausing.find_map(|(_, course)| course.cause.as_ref());
         self.failure.send_replace(cause.map(|cause| format!("{PAUSED}: {cause}")));
-        for (trouble, kind) in TROUBLES {
-            let is_present = self.troubles.get(&trouble).is_some_and(|course| course.cause.is_some());
-            self.trouble.with_label_values(&[kind]).set(is_present.into());
+        for trouble in Trouble::ALL {
+            let is_present = self.troubles.get(trouble).is_some_and(|course| course.cause.is_some());
+            self.trouble.with_label_values(&[trouble.label()]).set(is_present.into());
         }
         for (waits, label) in WAITS {
             let count = state.messages.values().filter(|message| message.waits == waits).count();
@@ -147,34 +144,5 @@ impl Admin {
         self.oldest.set(oldest.unwrap_or(0).cast_signed());
         self.behind.set(scanner.behind(state).cast_signed());
         self.head.set(scanner.head_time.cast_signed());
-    }
-}
-
-impl Course {
-    fn new() -> Self {
-        let lines = RateLimiter::direct(Quota::per_minute(NonZeroU32::MIN).allow_burst(BURST));
-        Self { cause: None, logged: None, lines }
-    }
-
-    /// If the log gets a line, returns the cause that it has shown until now.
-    fn change(&mut self, cause: Option<String>) -> Option<String> {
-        self.cause.clone_from(&cause);
-        let is_news = cause != self.logged && self.lines.check().is_ok();
-        is_news.then(|| mem::replace(&mut self.logged, cause).unwrap_or_default())
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_cause_that_keeps_changing_does_not_flood_the_log_and_the_metric_stays_right() {
-        let mut course = Course::new();
-
-        let lines = (0..10_000).filter_map(|round: u32| course.change(Some(round.to_string()))).count();
-        course.change(None);
-
-        assert!((60..100).contains(&lines) && course.cause.is_none(), "{lines}");
     }
 }
