@@ -29,11 +29,7 @@ use anyhow::Result;
 use futures::{StreamExt, TryStreamExt, stream};
 use igra_group::Group;
 use igra_scripts::deposit::{Account, Deposits};
-use tokio::{
-    signal::unix::{SignalKind, signal},
-    task::spawn_blocking,
-    time::sleep,
-};
+use tokio::{task::spawn_blocking, time::sleep};
 
 use self::{
     admin::{Admin, Trouble},
@@ -50,7 +46,7 @@ use self::{
 use crate::{
     connect::UrlFlags,
     deposits::{each_utxo, waiting::ForwardDepths, with_margin},
-    jobs::run::{RECONNECT, with_node},
+    jobs::run::{Sigterm, keep_connected},
     kaspad::{Kaspad, NodeFlags, Submitted},
     members::{pool::Pool, trust::members_needed},
     terminal::Progress,
@@ -88,18 +84,20 @@ struct Running<'a> {
 
 impl Job {
     pub async fn run(self) -> Result<()> {
-        let mut terminated = signal(SignalKind::terminate())?;
+        let sigterm = Sigterm::catch()?;
         let group = self.wallet.receiving_group().await?;
         let needed = members_needed(group.threshold(), group.quorum());
         let found =
             Pool::find(self.urls.clone(), needed, "forwarder", "record which account has paid").await?;
         let feeds = Feeds::new(needed, group.depths().final_);
         let reports = RefCell::new(Reports { feeds, capacities: Capacities::default() });
-        tokio::select! {
-            failed = self.forward(&group, &reports) => failed,
-            never = members::watch(found, group.id(), &reports) => match never {},
-            _ = terminated.recv() => Ok(()),
-        }
+        let work = async {
+            tokio::select! {
+                failed = self.forward(&group, &reports) => failed,
+                never = members::watch(found, group.id(), &reports) => match never {},
+            }
+        };
+        sigterm.ends(work).await
     }
 
     /// Returns only if it cannot start.
@@ -130,12 +128,14 @@ impl Job {
             began: Instant::now(),
             rejection: None,
         };
-        loop {
-            let cause =
-                with_node(&self.kaspad, group.network(), async |node| running.work_with(node).await).await;
-            running.admin.troubles.note(Trouble::Node, Some(cause));
-            sleep(RECONNECT).await;
-        }
+        let work = keep_connected(
+            &self.kaspad,
+            group.network(),
+            &mut running,
+            async |running, node| running.work_with(node).await,
+            |running, cause| running.admin.troubles.note(Trouble::Node, Some(cause)),
+        );
+        match work.await {}
     }
 }
 

@@ -16,10 +16,11 @@ use std::net::SocketAddr;
 
 use anyhow::{Result, ensure};
 use igra_group::Group;
-use tokio::signal::unix::{SignalKind, signal};
 
 use self::{admin::Admin, job::Job};
-use crate::{connect::UrlFlags, kaspad::NodeFlags, members::pool::Pool, reserve::key::Key};
+use crate::{
+    connect::UrlFlags, jobs::run::Sigterm, kaspad::NodeFlags, members::pool::Pool, reserve::key::Key,
+};
 
 pub async fn run(
     group: Group,
@@ -28,7 +29,7 @@ pub async fn run(
     urls: UrlFlags,
     metrics: Option<SocketAddr>,
 ) -> Result<()> {
-    let mut terminated = signal(SignalKind::terminate())?;
+    let sigterm = Sigterm::catch()?;
     let quorum = group.quorum().get().into();
     ensure!(
         urls.url.len() >= quorum,
@@ -37,8 +38,5 @@ pub async fn run(
     );
     let members = Pool::find(urls, quorum, "job", "agree on the reserve").await?;
     let job = Job::new(group, key, Admin::start(metrics).await?);
-    tokio::select! {
-        never = job.run(kaspad, members) => match never {},
-        _ = terminated.recv() => Ok(()),
-    }
+    sigterm.ends(async { match job.run(kaspad, members).await {} }).await
 }

@@ -27,10 +27,7 @@ use anyhow::{Context, Result};
 use futures::future::join_all;
 use igra_config::HexBytes;
 use igra_events::hyperlane;
-use tokio::{
-    signal::unix::{SignalKind, signal},
-    time::{Instant, sleep},
-};
+use tokio::time::{Instant, sleep};
 
 use self::{
     admin::{Admin, Trouble},
@@ -45,6 +42,7 @@ use self::{
 };
 use crate::{
     connect::UrlFlags,
+    jobs::run::Sigterm,
     members::trust::Trust,
     terminal::{Progress, in_words},
 };
@@ -90,12 +88,8 @@ struct Running {
 impl Job {
     pub async fn run(self) -> Result<()> {
         let mut running = self.start().await?;
-        let mut terminated = signal(SignalKind::terminate())?;
         // The state is written whole or not at all, so any moment is good for the end.
-        tokio::select! {
-            failed = running.go_on(self.poll) => failed,
-            _ = terminated.recv() => Ok(()),
-        }
+        Sigterm::catch()?.ends(running.go_on(self.poll)).await
     }
 
     async fn start(&self) -> Result<Running> {

@@ -4,6 +4,10 @@ use std::{convert::Infallible, time::Duration};
 
 use anyhow::Result;
 use igra_group::Network;
+use tokio::{
+    signal::unix::{Signal, SignalKind, signal},
+    time::sleep,
+};
 
 use crate::{
     kaspad::{Kaspad, NodeFlags},
@@ -11,19 +15,48 @@ use crate::{
 };
 
 /// The time between a failure of the Kaspa node and the next connection.
-pub const RECONNECT: Duration = Duration::from_secs(2);
+const RECONNECT: Duration = Duration::from_secs(2);
 
-/// Connects to a Kaspa node, and works with it until it fails. Returns the cause.
-pub async fn with_node(
+/// The signal that stops a job.
+pub struct Sigterm(Signal);
+
+impl Sigterm {
+    /// From now on, SIGTERM does not kill the process. It waits for [`Self::ends`].
+    pub fn catch() -> Result<Self> {
+        Ok(Self(signal(SignalKind::terminate())?))
+    }
+
+    /// Does the work until SIGTERM drops it, which is a success.
+    pub fn ends(mut self, work: impl Future<Output = Result<()>>) -> impl Future<Output = Result<()>> {
+        // A job's future is large, and an `async fn` would hold it twice.
+        let work = Box::pin(work);
+        async move {
+            tokio::select! {
+                result = work => result,
+                _ = self.0.recv() => Ok(()),
+            }
+        }
+    }
+}
+
+/// Lets the job work with a Kaspa node. Whenever that fails, it tells the job the cause, and connects again.
+pub async fn keep_connected<J>(
     kaspad: &NodeFlags,
     network: Network,
-    work: impl AsyncFnOnce(&Kaspad) -> Result<Infallible>,
-) -> String {
-    let node = match kaspad.connect(network).await {
-        Ok(node) => node,
-        Err(error) => return in_words(&error),
-    };
-    let Err(error) = work(&node).await;
-    node.close().await;
-    in_words(&error)
+    job: &mut J,
+    mut work: impl AsyncFnMut(&mut J, &Kaspad) -> Result<Infallible>,
+    failed: impl Fn(&mut J, String),
+) -> Infallible {
+    loop {
+        let error = match kaspad.connect(network).await {
+            Ok(node) => {
+                let Err(error) = work(job, &node).await;
+                node.close().await;
+                error
+            }
+            Err(error) => error,
+        };
+        failed(job, in_words(&error));
+        sleep(RECONNECT).await;
+    }
 }

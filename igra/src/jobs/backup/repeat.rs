@@ -4,14 +4,11 @@ use std::{future::pending, net::SocketAddr, time::Duration};
 
 use anyhow::{Context, Result, ensure};
 use prometheus::{Registry, register_int_counter_with_registry, register_int_gauge_with_registry};
-use tokio::{
-    signal::unix::{SignalKind, signal},
-    time::{Instant, sleep, timeout},
-};
+use tokio::time::{Instant, sleep, timeout};
 
 use super::{Attempt, Job, LONGEST_RUN};
 use crate::{
-    jobs::health,
+    jobs::{health, run::Sigterm},
     terminal::{Progress, in_words, now},
 };
 
@@ -28,12 +25,8 @@ struct Allowance {
 
 pub async fn every(interval: Duration, listen: Option<SocketAddr>, job: &Job) -> Result<()> {
     ensure!(interval >= Duration::from_secs(1), "--every must be at least 1s");
-    let mut terminated = signal(SignalKind::terminate())?;
     // A backup counts only when its last file is written, so any moment is good for the end.
-    tokio::select! {
-        failed = repeat(interval, listen, job) => failed,
-        _ = terminated.recv() => Ok(()),
-    }
+    Sigterm::catch()?.ends(repeat(interval, listen, job)).await
 }
 
 /// Returns only if it cannot start.

@@ -23,7 +23,7 @@ use super::{
 };
 use crate::{
     connect::{Signer, is_refusal},
-    jobs::run::{RECONNECT, with_node},
+    jobs::run::keep_connected,
     kaspad::{Kaspad, NodeFlags, Submitted},
     members::{pool::Pool, trust::Thresholds},
     reserve::{balances::Balances, key::Key},
@@ -76,16 +76,11 @@ impl Job {
 
     pub async fn run(mut self, kaspad: &NodeFlags, mut members: Pool) -> Infallible {
         let network = self.group.network();
-        loop {
-            let work = async |node: &Kaspad| {
-                members
-                    .with_signers(MAX_RESPONSE_BYTES, async |signers| self.work_with(node, signers).await)
-                    .await
-            };
-            let cause = with_node(kaspad, network, work).await;
-            self.admin.show_only(&[(Trouble::Node, cause)]);
-            sleep(RECONNECT).await;
-        }
+        let work = async |job: &mut Self, node: &Kaspad| {
+            members.with_signers(MAX_RESPONSE_BYTES, async |signers| job.work_with(node, signers).await).await
+        };
+        let failed = |job: &mut Self, cause: String| job.admin.show_only(&[(Trouble::Node, cause)]);
+        keep_connected(kaspad, network, &mut self, work, failed).await
     }
 
     async fn work_with(&mut self, node: &Kaspad, mut signers: Vec<Signer>) -> Result<Infallible> {
