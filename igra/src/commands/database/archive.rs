@@ -26,11 +26,10 @@ impl Archive {
     }
 
     /// Names a finished download after its PVC and the present time.
-    pub fn keep(download: NamedTempFile, claim: &str) -> Result<Self> {
+    pub fn keep(download: NamedTempFile, folder: &Path, claim: &str) -> Result<Self> {
         ensure!(is_complete(download.path())?, "the download was cut short: run this command again");
         download.as_file().sync_all()?;
-        let path =
-            download.path().with_file_name(format!("{claim}.{}.tar", time(now()).strftime("%Y%m%dT%H%M%SZ")));
+        let path = folder.join(format!("{claim}.{}.tar", time(now()).strftime("%Y%m%dT%H%M%SZ")));
         download.persist(&path)?;
         Ok(Self(path))
     }
@@ -89,7 +88,7 @@ mod tests {
         let download = NamedTempFile::new_in(&folder).unwrap();
         fs::write(&download, tar_of("store")).unwrap();
 
-        let kept = Archive::keep(download, "g-a").unwrap();
+        let kept = Archive::keep(download, folder.path(), "g-a").unwrap();
 
         assert_eq!(newest(folder.path(), "g-a").unwrap(), kept.path());
         assert_eq!(newest(folder.path(), "g-b"), None);

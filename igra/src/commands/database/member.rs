@@ -166,7 +166,7 @@ impl<'a> Member<'a> {
             pack(self.pod(), PACK_RUNNING).await
         };
         packed.with_context(|| format!("could not copy the database of {name}"))?;
-        let archive = Archive::keep(download, &self.claim)?;
+        let archive = Archive::keep(download, folder, &self.claim)?;
         self.progress.done(format!("saved {}", archive.path().display()));
         Ok(archive)
     }
