@@ -16,7 +16,7 @@ use serde_json::json;
 use self::{archive::Archive, member::Member};
 use crate::{
     connect::GroupFlags,
-    terminal::{Output, Progress, confirm},
+    terminal::{Output, Progress, confirm, now, time},
 };
 
 pub const EXAMPLES: &str = "Examples:
@@ -125,15 +125,11 @@ async fn restore(members: &[Member<'_>], file: &Path, yes: bool, progress: &Prog
         )
     })?;
     let name = member.name;
-    member.check_restart().await?;
-    if member.is_losing_its_claim().await? {
-        ensure!(
-            member.state().await.is_err(),
-            "the PVC of {name} is being deleted, so a restore would lose its present database: first run \
-             `igra database rescue --to DIR`"
-        );
-        progress.warn(format!("the PVC of {name} is being deleted, so its present database will be lost"));
-    }
+    ensure!(
+        !member.is_losing_its_claim().await?,
+        "the PVC of {name} is being deleted, so a restore would lose its present database: first run `igra \
+         database rescue --to DIR`"
+    );
     warn_of_peers(members, member, progress).await;
     let question = format!(
         "{name} forgets all since this copy, including halts and cancels that are not void yet, and \
@@ -156,13 +152,25 @@ async fn rescue(
     for member in &chosen {
         if member.is_losing_its_claim().await? {
             // Any of the pods may stop while the others are moved.
-            endangered.push((member, member.save_latest(folder).await));
+            let copy = member.save(folder).await.inspect_err(|error| progress.warn(format!("{error:#}")));
+            endangered.push((member, copy));
+        } else if member.state().await.is_ok_and(|state| state.quarantine.is_some()) {
+            progress.warn(format!(
+                "{} is in quarantine. If it lost its PVC before it was moved, `igra database restore FILE` \
+                 brings back its last copy",
+                member.name
+            ));
         }
     }
     chosen.iter().try_for_each(|member| member.check_not_interrupted(folder))?;
     for (member, first_copy) in endangered {
-        let (name, first_copy) = (member.name, first_copy?);
-        member.check_restart().await?;
+        let name = member.name;
+        let first_copy = first_copy.with_context(|| {
+            format!(
+                "keep the pod of {name} running, fix the cause and try again (--member moves another one \
+                 first; for a signer that cannot start, see \"Give a member a new PVC\" in the runbook)"
+            )
+        })?;
         let awaited = async || {
             let peer = weak_peer(members, member).await.filter(|_| names.is_empty());
             anyhow::Ok(peer.map(|peer| {
@@ -180,7 +188,9 @@ async fn rescue(
              `igra database restore {}`",
             first_copy.path().display()
         );
-        member.restore(&member.save_latest(folder).await?).await?;
+        let (began, copy) = (time(now()), member.save_latest(folder).await?);
+        member.restore(&copy).await?;
+        progress.warn(format!("repeat any `igra halt` or `igra cancel` since {began}: {name} may lack it"));
     }
     progress.done("no database is left to move");
     Ok(())

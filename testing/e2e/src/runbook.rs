@@ -72,29 +72,24 @@ pub async fn a_member_is_restored(stage: &Stage) -> Result<String> {
     shell.run(&restore("old/treasury-alpha.*")).await?;
     is_quarantined_as_a_backup(stage).await?;
     let in_alpha = "kubectl exec -n treasury treasury-alpha-0 --";
-    shell.run(&format!("{in_alpha} igra-signer halt --reason kept")).await?;
     shell.refused(&format!("{save} --member alpha"), "a restored copy itself").await?;
     shell.run(&format!("{in_alpha} sh -c 'test -f /var/lib/igra/store.replaced-*/CURRENT'")).await?;
+    leaves_quarantine(stage).await?;
 
+    shell.run(&format!("{in_alpha} igra-signer halt --reason kept")).await?;
     shell
         .run("kubectl annotate pvc treasury-alpha -n treasury igra.dev/confirm-delete=treasury-alpha")
         .await?;
     shell.run("kubectl delete pvc treasury-alpha -n treasury --wait=false").await?;
     shell.refused(&restore("old/treasury-alpha.*"), "first run `igra database rescue").await?;
     let told = shell.run(&format!("exec 2>&1; {rescue}; {rescue}")).await?;
-    ensure!(told.matches("alpha is restored").count() == 1 && !told.contains("repeat any halt"), "{told}");
+    ensure!(told.matches("alpha is restored").count() == 1, "{told}");
     is_quarantined_as_a_backup(stage).await?;
     let commands = commands(stage)?;
     ensure!(halted(stage, &commands).await? == ["alpha"], "the rescued database has lost its halt");
     run(stage, with(&commands, " halt clear")?, "").await?;
 
-    until("the group has swept its coins", 300, async || {
-        stage.node.mine(20).await?;
-        let status = stage.fleet.status().await?;
-        let ready = condition_of(&status, "Ready");
-        Ok(if ready["status"] == "True" { Ok(()) } else { Err(status["members"].to_string()) })
-    })
-    .await?;
+    leaves_quarantine(stage).await?;
     let ask = Ask { id: "e2e-restored", recipient: &stage.recipient, sompi: 1_900_000_000 };
     let alpha = stage.member_api("alpha").await?;
     alpha.event_in(&submit(&alpha, &ask).await?, &PAID, 120).await?;
@@ -110,6 +105,22 @@ async fn is_quarantined_as_a_backup(stage: &Stage) -> Result<()> {
             // It may not have started yet.
             Err(error) => Err(format!("{error:#}")),
         })
+    })
+    .await
+}
+
+async fn leaves_quarantine(stage: &Stage) -> Result<()> {
+    until("the group has swept its coins", 300, async || {
+        stage.node.mine(20).await?;
+        if run(stage, "kubectl exec -n treasury treasury-alpha-0 -- test ! -e /var/lib/igra/store/BACKUP", "")
+            .await
+            .is_err()
+        {
+            return Ok(Err("the database is still marked".to_owned()));
+        }
+        let status = stage.fleet.status().await?;
+        let ready = condition_of(&status, "Ready");
+        Ok(if ready["status"] == "True" { Ok(()) } else { Err(status["members"].to_string()) })
     })
     .await
 }

@@ -80,21 +80,6 @@ impl<'a> Member<'a> {
         self.volume().is_being_deleted().await
     }
 
-    /// Fails if a restore could stop the member, but not finish.
-    pub async fn check_restart(&self) -> Result<()> {
-        let status = self.group.status.clone().unwrap_or_default();
-        for found in [ConditionType::Valid, ConditionType::Synced].map(|it| it.among(&status.conditions)) {
-            let found = found.context("the operator has not reconciled the group yet")?;
-            ensure!(
-                found.status == "True" || found.reason == Reason::ClaimDeleted.as_ref(),
-                "the operator would not start {} again: {}",
-                self.name,
-                found.message
-            );
-        }
-        self.volume().check_access().await
-    }
-
     pub fn check_not_interrupted(&self, folder: &Path) -> Result<()> {
         let (name, group, namespace) = (self.name, self.group.name_any(), &self.cluster.namespace);
         ensure!(
@@ -108,9 +93,8 @@ impl<'a> Member<'a> {
         Ok(())
     }
 
-    /// Saves a copy that may be restored at any later time.
     pub async fn save(&self, folder: &Path) -> Result<Archive> {
-        let saved = self.copy(folder, REFUSE_RESTORED).await;
+        let saved = self.copy(folder).await;
         if saved.is_err()
             && !self.is_suspended
             && self.state().await.is_err()
@@ -121,19 +105,11 @@ impl<'a> Member<'a> {
         saved
     }
 
-    /// Saves again for as long as a halt, freeze, veto, cancel or policy arrives during the download.
+    /// Saves again if a halt, freeze, veto, cancel or policy arrives during the download.
     pub async fn save_latest(&self, folder: &Path) -> Result<Archive> {
         for _ in 0..3 {
             let before = self.revision().await;
-            let archive = self.copy(folder, "").await.context(
-                "move the other members with --member, and then delete this pod to give it an empty PVC",
-            )?;
-            if before.is_none() {
-                self.progress.warn(format!(
-                    "repeat any halt or cancel that was sent to {} during this copy",
-                    self.name
-                ));
-            }
+            let archive = self.copy(folder).await?;
             if self.revision().await == before {
                 return Ok(archive);
             }
@@ -151,13 +127,13 @@ impl<'a> Member<'a> {
         signer.call(routes::LAST_BACKUP, &()).await.ok()?.revision
     }
 
-    async fn copy(&self, folder: &Path, check: &str) -> Result<Archive> {
+    async fn copy(&self, folder: &Path) -> Result<Archive> {
         let download = fs::create_dir_all(folder).and_then(|()| NamedTempFile::new_in(folder));
         let mut download = download.with_context(|| format!("could not write to {}", folder.display()))?;
         let name = self.name;
         let mut pack = async |pod: PodExec, script: &str| {
             self.progress.doing(format!("copying the database of {name}"));
-            pod.shell(&format!("{check}\n{script}"), None, &mut download).await
+            pod.shell(&format!("{REFUSE_RESTORED}\n{script}"), None, &mut download).await
         };
         let packed = if self.is_suspended {
             self.volume().mounted(self.pod(), async |pod| pack(pod, PACK_STOPPED).await).await
@@ -177,6 +153,7 @@ impl<'a> Member<'a> {
         let mut file = File::open(archive.path())?;
         let script =
             format!("length={}; replaced=store.replaced-{}; {UNPACK}", file.metadata()?.len(), now());
+        self.check_restart().await?;
         let suspension = Suspension::of(self.cluster, self.group, name, RESTORING);
         if !self.is_suspended {
             suspension.set(true).await?;
@@ -201,6 +178,21 @@ impl<'a> Member<'a> {
              waits for"
         ));
         Ok(())
+    }
+
+    /// Fails if a restore could stop the member, but not finish.
+    async fn check_restart(&self) -> Result<()> {
+        let status = self.cluster.groups().get(&self.group.name_any()).await?.status.unwrap_or_default();
+        for found in [ConditionType::Valid, ConditionType::Synced].map(|it| it.among(&status.conditions)) {
+            let found = found.context("the operator has not reconciled the group yet")?;
+            ensure!(
+                found.status == "True" || found.reason == Reason::ClaimDeleted.as_ref(),
+                "the operator would not start {} again: {}",
+                self.name,
+                found.message
+            );
+        }
+        self.volume().check_access().await
     }
 
     fn pod(&self) -> PodExec {
