@@ -7,7 +7,7 @@ use std::{sync::Arc, time::Duration};
 use anyhow::{Context, Result, ensure};
 use clap::{Args, value_parser};
 use igra_group::Network;
-use igra_tx::{Coin, FeeRate, MINIMUM_SOMPI_PER_GRAM, Script};
+use igra_tx::{Coin, FeeRate, MINIMUM_SOMPI_PER_GRAM, Script, node::Refusal};
 use kaspa_consensus_core::{Hash, tx::Transaction};
 use kaspa_grpc_client::GrpcClient;
 use kaspa_rpc_core::{
@@ -23,6 +23,7 @@ pub const PAGE: usize = 1_000;
 /// How many transactions to submit at once. One at a time, a thousand would take minutes at a distant Kaspa node.
 pub const IN_FLIGHT: usize = 32;
 const TIMEOUT: Duration = Duration::from_secs(30);
+const SUBMIT: &str = "submit a transaction";
 
 /// Where the Kaspa node is.
 #[derive(Args, Debug)]
@@ -206,13 +207,19 @@ impl Kaspad {
     /// Submits a transaction. Submitting it again does no harm.
     pub async fn submit(&self, transaction: &Transaction) -> Result<Submitted> {
         let response = self.client.submit_transaction(RpcTransaction::from(transaction), false);
-        self.hand_in(response).await
+        outcome(self.call(SUBMIT, response).await)
     }
 
-    /// Submits a transaction in place of the one in the mempool that spends the same UTXO at a lower fee rate.
+    /// Submits a transaction in place of the one in the mempool that spends the same UTXO at a lower fee rate. If
+    /// that one is gone, it is submitted like any other.
     pub async fn replace(&self, transaction: &Transaction) -> Result<Submitted> {
         let response = self.client.submit_transaction_replacement(RpcTransaction::from(transaction));
-        self.hand_in(response).await
+        match self.call(SUBMIT, response).await {
+            Err(error) if Refusal::of_text(&error.root_cause().to_string()) == Refusal::NothingToReplace => {
+                self.submit(transaction).await
+            }
+            response => outcome(response),
+        }
     }
 
     /// Submits a transaction, as a replacement if it conflicts with one in the mempool.
@@ -226,14 +233,6 @@ impl Kaspad {
     /// Ends the client's tasks, which would outlive a connection that is only dropped.
     pub async fn close(self) {
         let _ = timeout(TIMEOUT, self.client.disconnect()).await;
-    }
-
-    async fn hand_in<T>(&self, response: impl Future<Output = RpcResult<T>>) -> Result<Submitted> {
-        let Err(error) = self.call("submit a transaction", response).await else {
-            return Ok(Submitted::Known);
-        };
-        let text = error.root_cause().to_string();
-        refusal(text).ok_or(error)
     }
 
     async fn call<T>(&self, task: &str, response: impl Future<Output = RpcResult<T>>) -> Result<T> {
@@ -258,16 +257,23 @@ fn grpc_url(text: &str) -> Result<String, String> {
     text.starts_with("grpc://").then(|| text.to_owned()).ok_or_else(|| "expected grpc://HOST:PORT".to_owned())
 }
 
-/// Every error of a Kaspa node arrives as plain text. `None` if the error is not about the transaction.
+fn outcome<T>(response: Result<T>) -> Result<Submitted> {
+    let Err(error) = response else { return Ok(Submitted::Known) };
+    refusal(error.root_cause().to_string()).ok_or(error)
+}
+
+/// `None` if the error is not about the transaction.
 fn refusal(text: String) -> Option<Submitted> {
-    if text.contains("is already in the mempool") || text.contains("was already accepted") {
-        Some(Submitted::Known)
-    } else if text.contains("already spent by transaction") {
-        Some(Submitted::Conflict)
-    } else if text.contains("is an orphan") {
-        Some(Submitted::Orphan)
-    } else {
-        text.contains("Rejected transaction").then_some(Submitted::Rejected(text))
+    match Refusal::of_text(&text) {
+        Refusal::InMempool | Refusal::AlreadyAccepted => Some(Submitted::Known),
+        Refusal::MempoolConflict => Some(Submitted::Conflict),
+        Refusal::Orphan => Some(Submitted::Orphan),
+        Refusal::Starting | Refusal::Connection => None,
+        Refusal::Full
+        | Refusal::UnknownBlock
+        | Refusal::Unprintable
+        | Refusal::NothingToReplace
+        | Refusal::Other => text.contains("Rejected transaction").then_some(Submitted::Rejected(text)),
     }
 }
 
@@ -284,5 +290,16 @@ mod tests {
         assert_eq!(refusal(orphan), Some(Submitted::Orphan));
         assert_eq!(refusal(other.clone()), Some(Submitted::Rejected(other)));
         assert_eq!(refusal("connection reset".to_owned()), None);
+    }
+
+    #[test]
+    fn a_lost_race_is_no_rejection() {
+        for (reason, expected) in [
+            ("transaction 00 is lacking a matching UTXO entry", Submitted::Orphan),
+            ("it is impossible to have a matching UTXO entry", Submitted::Orphan),
+            ("replace by fee found more than one double spending transaction", Submitted::Conflict),
+        ] {
+            assert_eq!(refusal(format!("Rejected transaction 00: {reason}")), Some(expected));
+        }
     }
 }

@@ -46,7 +46,9 @@ pub(crate) use self::place::Place;
 pub use birthday::{CLOCKS_DIFFER, READ_BEFORE};
 pub use breaker::{Breaker, BreakerSettings, BreakerState, Permit};
 pub use clock::{CLOCK_TOLERANCE, shows_time};
-pub use error::{NodeError, Refusal};
+pub use error::NodeError;
+#[doc(inline)]
+pub use igra_tx::node::Refusal;
 pub use metrics::{ChainMetrics, HealthReader, NodeHealth};
 pub(crate) use reserve::ReserveSpend;
 pub use rpc::Node;

@@ -395,6 +395,7 @@ mod moved_to_another_crate {
     use igra_operator::{status::payment::Event, validate};
     use igra_signer::{
         api::{EventAnswer, Identity},
+        chain::Refusal,
         node::CheckStatus,
     };
 
@@ -411,4 +412,18 @@ mod moved_to_another_crate {
     const _: fn(SessionView, &Identity) -> EventAnswer = EventAnswer::new;
     const _: fn(EventAnswer, Explanation) -> EventAnswer = EventAnswer::explained;
     const _: fn(CheckStatus) = |(CheckStatus::Pass | CheckStatus::Warn | CheckStatus::Fail)| ();
+    const _: fn(&str) -> Refusal = Refusal::of_text;
+    const _: [Refusal; 11] = [
+        Refusal::UnknownBlock,
+        Refusal::Unprintable,
+        Refusal::Starting,
+        Refusal::InMempool,
+        Refusal::AlreadyAccepted,
+        Refusal::MempoolConflict,
+        Refusal::Orphan,
+        Refusal::NothingToReplace,
+        Refusal::Full,
+        Refusal::Connection,
+        Refusal::Other,
+    ];
 }

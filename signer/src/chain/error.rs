@@ -1,7 +1,8 @@
-//! The errors of calls to a Kaspa node. A node gives its reasons only as text, and only this file interprets the text.
+//! The errors of calls to a Kaspa node.
 
 use std::time::Duration;
 
+use igra_tx::node::Refusal;
 use strum::IntoStaticStr;
 
 /// Why a call to a Kaspa node failed.
@@ -70,33 +71,6 @@ pub enum NodeError {
     },
 }
 
-/// A node's refusal, as far as it matters to us.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Refusal {
-    /// It does not know a block we named, or has pruned it.
-    UnknownBlock,
-    /// It cannot show a script in the form that the call asks for.
-    Unprintable,
-    /// It is still building its view of the chain, or has just changed it.
-    Starting,
-    /// Its mempool has this transaction already.
-    InMempool,
-    /// This comes from a cache of the node, so it does not prove that the chain has the transaction.
-    AlreadyAccepted,
-    /// Another transaction in the mempool spends one of the coins.
-    MempoolConflict,
-    /// One of the coins is unknown to it, or spent.
-    Orphan,
-    /// Nothing in its mempool spends a coin that a replacement spends.
-    NothingToReplace,
-    /// Its mempool has no room.
-    Full,
-    /// The connection broke.
-    Connection,
-    /// The text is none of those that [`Refusal::of_text`] knows.
-    Other,
-}
-
 impl NodeError {
     /// The stable name, for programs.
     pub fn code(&self) -> &'static str {
@@ -155,42 +129,6 @@ impl NodeError {
     }
 }
 
-impl Refusal {
-    /// Interprets the text of a node or of its client (kaspa 2.1).
-    pub fn of_text(text: &str) -> Self {
-        const WORDS: [(&str, Refusal); 26] = [
-            ("cannot find header", Refusal::UnknownBlock),
-            ("cannot find full block", Refusal::UnknownBlock),
-            ("does not have retention root on its chain", Refusal::UnknownBlock),
-            ("some data is missing for block", Refusal::UnknownBlock),
-            ("The address is invalid", Refusal::Unprintable),
-            ("Transaction was found but not standard", Refusal::Unprintable),
-            // A reorganisation has removed the accepting block.
-            ("not found at given accepting daa score", Refusal::Starting),
-            ("Did not find queried transactions", Refusal::Starting),
-            ("transitional ibd state", Refusal::Starting),
-            ("is already in the mempool", Refusal::InMempool),
-            ("was already accepted by the consensus", Refusal::AlreadyAccepted),
-            ("already spent by transaction", Refusal::MempoolConflict),
-            ("is not greater than the fee rate of the replaced transaction", Refusal::MempoolConflict),
-            ("replace by fee found more than one", Refusal::MempoolConflict),
-            ("replace by fee found no double spending", Refusal::NothingToReplace),
-            ("is an orphan where orphan is disallowed", Refusal::Orphan),
-            ("lacking a matching UTXO entry", Refusal::Orphan),
-            ("impossible to have a matching UTXO entry", Refusal::Orphan),
-            ("mempool because it's full", Refusal::Full),
-            ("Not connected to server", Refusal::Connection),
-            ("RPC request timeout", Refusal::Connection),
-            ("RPC: channel", Refusal::Connection),
-            ("GRPC client error", Refusal::Connection),
-            ("Endpoint connection error", Refusal::Connection),
-            ("Notify error", Refusal::Connection),
-            ("GRPC stream was closed", Refusal::Connection),
-        ];
-        WORDS.iter().find(|(words, _)| text.contains(words)).map_or(Self::Other, |(_, refusal)| *refusal)
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use kaspa_consensus_core::utxo::utxo_inquirer::UtxoInquirerError;
@@ -207,24 +145,6 @@ mod tests {
             (UtxoInquirerError::UnfilledUtxoEntry, Refusal::Other),
         ] {
             assert_eq!(Refusal::of_text(&RpcError::ConsensusError(error.into()).to_string()), refusal);
-        }
-    }
-
-    #[test]
-    fn the_texts_of_a_node_are_recognised() {
-        for (text, refusal) in [
-            ("Rejected transaction 00: transaction 00 is already in the mempool", Refusal::InMempool),
-            (
-                "Rejected transaction 00: transaction 00 was already accepted by the consensus",
-                Refusal::AlreadyAccepted,
-            ),
-            ("output (00, 1) already spent by transaction 11 in the mempool", Refusal::MempoolConflict),
-            ("transaction 00 is an orphan where orphan is disallowed", Refusal::Orphan),
-            ("cannot find header 00", Refusal::UnknownBlock),
-            ("Not connected to server", Refusal::Connection),
-            ("transaction 00 is not standard: too little fee", Refusal::Other),
-        ] {
-            assert_eq!(Refusal::of_text(text), refusal, "{text}");
         }
     }
 }

@@ -20,8 +20,7 @@ use prost::bytes::Bytes;
 use tokio::{sync::watch, time::timeout};
 
 use super::{
-    Breaker, BreakerSettings, ChainMetrics, NodeError,
-    error::Refusal,
+    Breaker, BreakerSettings, ChainMetrics, NodeError, Refusal,
     metrics::CallOutcome,
     purpose::Purpose,
     timeouts::{LONGEST, Timeouts},

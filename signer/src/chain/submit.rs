@@ -8,7 +8,7 @@ use kaspa_consensus_core::tx::Transaction;
 use kaspa_grpc_client::GrpcClient;
 use kaspa_rpc_core::{RpcTransaction, api::rpc::RpcApi};
 
-use super::{Node, NodeError, error::Refusal, purpose::Purpose, rpc::Line};
+use super::{Node, NodeError, Refusal, purpose::Purpose, rpc::Line};
 
 const LIMIT: Duration = Duration::from_secs(5);
 

@@ -16,13 +16,12 @@ use kaspa_rpc_core::{GetBlockDagInfoResponse, api::rpc::RpcApi};
 use tokio::{sync::mpsc, time::sleep};
 
 use super::{
-    Beginning, Node, NodeError, NodeHealth,
+    Beginning, Node, NodeError, NodeHealth, Refusal,
     accepted::{self, Advance},
     birthday::{self, Skipped},
     clock::{ClockCheck, shows_time},
     coins::Coins,
     concern::Concern,
-    error::Refusal,
     history::History,
     lagging::Known,
     metrics::HealthWriter,

@@ -71,6 +71,8 @@ mod ids;
 pub mod kaspa;
 mod kind;
 mod mass;
+#[doc(hidden)]
+pub mod node;
 mod old_names;
 pub mod payload;
 mod proposal;

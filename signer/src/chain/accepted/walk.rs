@@ -20,8 +20,8 @@ use tokio::sync::Semaphore;
 
 use super::{Advance, LIMIT, header, lacks, place_in};
 use crate::chain::{
+    NodeError, Refusal,
     concern::Concern,
-    error::{NodeError, Refusal},
     place::Place,
     reserve::{self, ReserveSpend},
     rpc::Line,
