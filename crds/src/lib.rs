@@ -13,6 +13,8 @@ mod payment;
 mod pod;
 mod policy;
 mod references;
+#[doc(hidden)]
+pub mod role;
 mod rules;
 mod schema;
 mod status;

@@ -9,7 +9,7 @@ use igra_api::{ErrorCode, EventAnswer, EventQuery, GroupAnswer, MemberAnswer, ro
 use igra_config::text::visible;
 use igra_core::{Says, SessionState};
 use igra_crds::{
-    ConditionType, MemberStatus, SettingsState, SignerGroup, SignerGroupStatus, convert::wallet,
+    ConditionType, MemberStatus, SettingsState, SignerGroup, SignerGroupStatus, convert::wallet, role::Role,
 };
 use serde_json::{Value, json};
 
@@ -181,18 +181,13 @@ fn print_group(cluster: &Cluster, group: &SignerGroup, status: &SignerGroupStatu
 
 /// The condition `Ready` says nothing about these.
 fn troubles_beside_members(status: &SignerGroupStatus) -> Vec<String> {
-    let troubles = [
-        (ConditionType::BackupReady, "the backup is not ready"),
-        (ConditionType::RelayerReady, "the relayer is not ready"),
-        (ConditionType::ForwarderReady, "the forwarder is not ready"),
-        (ConditionType::ReserveReady, "the refill job is not ready"),
-        (ConditionType::ServicesInherited, "a Service is not inherited"),
-    ];
-    let line = |(kind, trouble): (ConditionType, &str)| {
+    let companions = Role::all().map(|role| (role.condition(), format!("the {} is not ready", role.noun())));
+    let services = (ConditionType::ServicesInherited, "a Service is not inherited".to_owned());
+    let line = |(kind, trouble): (ConditionType, String)| {
         let condition = kind.among(&status.conditions).filter(|it| it.status != "True")?;
         Some(format!("{trouble}: {}", condition.message))
     };
-    troubles.into_iter().filter_map(line).collect()
+    companions.chain([services]).filter_map(line).collect()
 }
 
 fn print_money(Inside { seen, .. }: &Inside) {

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Context as _, bail};
-use igra_crds::{GroupPolicy, SignerGroup};
+use igra_crds::{GroupPolicy, SignerGroup, role::Role};
 use kube::ResourceExt;
 use serde::Deserialize;
 
@@ -11,7 +11,7 @@ use crate::{
     SignerImages,
     group::{
         build,
-        companion::{describe::describe, role::Role},
+        companion::describe::describe,
         validate::{Problem, ValidGroup, validate},
     },
 };

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use igra_crds::role::Role;
 use k8s_openapi::{
     api::core::v1::Pod,
     apimachinery::pkg::apis::meta::v1::{ObjectMeta, OwnerReference},
@@ -21,7 +22,6 @@ use crate::{
         build::{
             ADOPT, GROUP_LABEL, Intent, MANAGED_BY, MANAGED_BY_LABEL, kind::Kind, labels::API_SERVICE_SUFFIX,
         },
-        companion::role::Role,
         differ, restored,
         validate::ValidGroup,
     },

@@ -7,7 +7,6 @@
 pub(crate) mod converge;
 pub(crate) mod describe;
 pub(crate) mod description;
-pub(crate) mod role;
 mod status;
 #[cfg(test)]
 mod tests;

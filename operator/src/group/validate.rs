@@ -23,13 +23,14 @@ use igra_crds::{
         signed,
         wallet::{self, network},
     },
+    role::Role,
 };
 use igra_group::Group;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::OwnerReference;
 use kube::{Resource, ResourceExt, core::error_boundary::InvalidObject};
 
 pub use self::member::{Local, Place, Resources, Storage, ValidMember};
-use crate::{SignerImages, group::companion::role::Role};
+use crate::SignerImages;
 use std::{collections::BTreeMap, num::NonZeroU32};
 
 /// The same maximum as that of `RateLimitSpec` in `crds/src/group.rs`.

@@ -8,12 +8,12 @@ use std::{
     sync::Arc,
 };
 
-use igra_crds::{ConditionStatus, ConditionType, SignerGroup};
+use igra_crds::{ConditionStatus, ConditionType, SignerGroup, role::Role};
 use kube::Resource;
 
 use crate::{
     cluster::cache::found::{FoundGroup, Key},
-    group::{companion::role::Role, suspended::is_suspended},
+    group::suspended::is_suspended,
 };
 
 /// A number for each group.

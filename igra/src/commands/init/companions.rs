@@ -2,7 +2,7 @@
 //! Secret with its own name.
 
 use anyhow::{Context, Result};
-use igra_crds::SignerGroup;
+use igra_crds::{SignerGroup, role::Role};
 use k8s_openapi::api::core::v1::Secret;
 use kube::{
     ResourceExt,
@@ -19,14 +19,9 @@ pub async fn copy_secrets(
     new: &SignerGroup,
     progress: &Progress,
 ) -> Result<()> {
-    let (secrets, spec) = (cluster.api::<Secret>(), &new.spec);
-    let kinds = [
-        spec.backup.as_ref().map(|_| "backup"),
-        spec.relayer.as_ref().map(|_| "relayer"),
-        spec.forwarder.as_ref().map(|_| "forwarder"),
-    ];
-    for kind in kinds.into_iter().flatten() {
-        let (from, to) = (format!("{old}--{kind}"), format!("{}--{kind}", new.name_any()));
+    let secrets = cluster.api::<Secret>();
+    for role in Role::declared(&new.spec) {
+        let (from, to) = (role.object_name(old), role.object_name(&new.name_any()));
         let failed = || format!("could not copy the Secret {from} to {to}");
         let Some(secret) = secrets.get_opt(&from).await.with_context(failed)? else { continue };
         let copy =

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use anyhow::{Result, ensure};
-use igra_crds::SignerGroup;
+use igra_crds::{SignerGroup, role::Role};
 use k8s_openapi::api::{authorization::v1::SelfSubjectAccessReview, core::v1::Secret};
 use kube::{Api, ResourceExt, api::PostParams};
 use serde_json::json;
@@ -44,14 +44,7 @@ pub async fn of_companions(
     has_new_tokens: bool,
 ) -> Result<Vec<String>> {
     let (name, spec, mut steps) = (group.name_any(), &group.spec, Vec::new());
-    let declared = [
-        ("backup", spec.backup.is_some()),
-        ("relayer", spec.relayer.is_some()),
-        ("forwarder", spec.forwarder.is_some()),
-        ("reserve", spec.reserve.is_some()),
-    ];
-    let secrets = declared.into_iter().filter(|(_, is_declared)| *is_declared);
-    let secrets = secrets.map(|(kind, _)| format!("{name}--{kind}"));
+    let secrets = Role::declared(spec).map(|role| role.object_name(&name));
     let secrets = if has_new_tokens { Vec::from_iter(secrets) } else { missing(cluster, secrets).await? };
     if !secrets.is_empty() {
         steps.push(format!(

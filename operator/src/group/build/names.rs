@@ -4,9 +4,10 @@ pub use crate::group::build::labels::{GROUP_LABEL, MANAGED_BY, MANAGED_BY_LABEL,
 use std::collections::BTreeMap;
 
 use igra_config::HostPort;
+use igra_crds::role::Role;
 
 use super::labels::{API_SERVICE_SUFFIX, COMPANION_LABEL};
-use crate::group::{companion::role::Role, validate::ValidGroup};
+use crate::group::validate::ValidGroup;
 
 /// Annotation of pod templates and pods: a hash of everything that the operator wants a pod to be.
 pub const TEMPLATE: &str = "igra.dev/template";

@@ -1,7 +1,7 @@
 //! Writes the objects of a group's companions, replaces their outdated pods, and deletes companions that the group no
 //! longer declares.
 
-use igra_crds::{ConditionStatus, GroupPolicy, Reason, SignerGroup};
+use igra_crds::{ConditionStatus, GroupPolicy, Reason, SignerGroup, role::Role};
 use k8s_openapi::jiff::Timestamp;
 use kube::ResourceExt;
 use serde_json::json;
@@ -9,7 +9,6 @@ use serde_json::json;
 use super::{
     describe::{POLICY_MANIFEST, describe, manifest},
     description::Companion,
-    role::Role,
     status::{Seen, is_stranded, verdict},
 };
 use crate::{

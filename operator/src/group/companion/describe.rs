@@ -7,15 +7,13 @@ use igra_crds::{
     BackupSpec, CompanionSpec, ForwarderSpec, GroupPolicy, KaspaNodeSpec, RefillSpec, RelayerSpec, S3Spec,
     SignerGroup, StorageSpec,
     convert::{policy::seconds, problems::Problems},
+    role::Role,
 };
 use kube::{Resource, ResourceExt};
 use serde::Serialize;
 use serde_json::json;
 
-use super::{
-    description::{Companion, File, S3_CA_FILE, Variable},
-    role::Role,
-};
+use super::description::{Companion, File, S3_CA_FILE, Variable};
 use crate::group::{
     ports::{HTTPS_PORT, port_of},
     validate::{Problem, Storage, ValidGroup, member},

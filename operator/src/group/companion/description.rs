@@ -5,9 +5,8 @@ use std::{
     fmt::Display,
 };
 
-use igra_crds::PodSettings;
+use igra_crds::{PodSettings, role::Role};
 
-use super::role::Role;
 use crate::group::validate::{Resources, Storage};
 
 /// The key of a companion's Secret with its API token.

@@ -2,13 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use igra_crds::{GroupPolicy, Reason, SignerGroup};
+use igra_crds::{GroupPolicy, Reason, SignerGroup, role::Role};
 use k8s_openapi::jiff::Timestamp;
 use serde_json::{Value, json};
 
 use super::{
     describe::describe,
-    role::Role,
     status::{Seen, verdict},
 };
 use crate::{

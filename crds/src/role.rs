@@ -1,12 +1,14 @@
-//! The kinds of companions, and the names of their objects.
+//! The kinds of companions, and the names of their objects. The operator and `igra` share this, and it is not part of
+//! the promised API.
 
-use igra_crds::{CompanionSpec, ConditionType, SignerGroupSpec};
 use strum::{Display, EnumString, VariantArray};
+
+use crate::{CompanionSpec, ConditionType, SignerGroupSpec};
 
 /// Its text is the field in the SignerGroup, and the value of the label `igra.dev/companion`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Display, EnumString, VariantArray)]
 #[strum(serialize_all = "lowercase")]
-pub(crate) enum Role {
+pub enum Role {
     Backup,
     Relayer,
     Forwarder,
@@ -16,6 +18,21 @@ pub(crate) enum Role {
 impl Role {
     pub fn all() -> impl Iterator<Item = Self> {
         Self::VARIANTS.iter().copied()
+    }
+
+    /// The companions that a group declares.
+    pub fn declared(spec: &SignerGroupSpec) -> impl Iterator<Item = Self> {
+        Self::all().filter(|role| role.settings(spec).is_some())
+    }
+
+    /// Its name in a sentence.
+    pub fn noun(self) -> &'static str {
+        match self {
+            Self::Backup => "backup",
+            Self::Relayer => "relayer",
+            Self::Forwarder => "forwarder",
+            Self::Reserve => "refill job",
+        }
     }
 
     /// `None` if the group does not declare this companion.
