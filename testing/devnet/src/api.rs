@@ -108,6 +108,11 @@ impl ApiClient {
         answer(self.to(routes::GROUP, "")).await
     }
 
+    /// `GET` of any path of the API, with its query.
+    pub(crate) async fn get(&self, path: &str) -> anyhow::Result<Answer> {
+        answer(self.client.get(self.url() + path)).await
+    }
+
     /// `GET /`: the page for people.
     pub async fn page(&self) -> anyhow::Result<Answer> {
         answer(self.to(routes::PAGE, "")).await

@@ -11,6 +11,7 @@ use igra_devnet::{
     books,
     client::{self, ClientOptions},
     control::Control,
+    faults::{self, FaultsPlan},
     prepare::{self, PrepareOptions},
     reserve::{self, DESCRIPTOR, OWNER_KEYS, ReserveOptions},
     up::{self, UpOptions},
@@ -68,6 +69,8 @@ enum Command {
     Reserve(ReservePlan),
     /// Attacks a group as any client could, and shows the effect on honest payments.
     Attack(AttackCommand),
+    /// Lets a group with a Kaspa node for each member pay while signers and nodes fail, and checks its promises.
+    Faults(FaultsPlan),
     /// Makes keys and configurations for a group whose signers are started by another program, for example Docker.
     Prepare(PrepareCommand),
     /// Gives a group coins and lets it pay a little every few seconds.
@@ -212,6 +215,7 @@ async fn main() -> ExitCode {
             let AttackCommand { only, seconds, signer_bin } = command;
             attack::run(AttackOptions { only, seconds, signer_bin }, stop_signal()).await
         }
+        Command::Faults(plan) => faults::run(plan, stop_signal()).await,
         Command::Prepare(command) => {
             let PrepareCommand { folder, kaspa_node, threshold, signer_bin, members } = command;
             prepare::run(PrepareOptions { folder, kaspa_node, threshold, signer_bin, members }).await

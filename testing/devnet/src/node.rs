@@ -158,13 +158,17 @@ impl Node {
     /// Starts a node, makes the first blocks so that it counts as synced and the faucet has coins, and waits for its
     /// port. A node with a memory has then already forgotten its first blocks.
     pub async fn start(options: NodeOptions) -> anyhow::Result<Self> {
-        let node = Self::start_with(options, None).await?;
+        let mut node = Self::start_empty(options).await?;
+        node.inner.go_to_the_past().await?;
+        node.mine(node.options.coinbase_maturity + 5).await?;
+        let interval = node.options.block_interval;
+        node.ticker = interval.map(|interval| tokio::spawn(tick(node.inner.clone(), interval)));
         node.come_to_the_present().await?;
         Ok(node)
     }
 
-    /// If `first` is given, the first blocks are those of that node.
-    async fn start_with(mut options: NodeOptions, first: Option<Arc<dyn RpcApi>>) -> anyhow::Result<Self> {
+    /// Starts a node that makes no block by itself, not even the first ones.
+    pub(crate) async fn start_empty(mut options: NodeOptions) -> anyhow::Result<Self> {
         let data = match (&options.data, &options.folder) {
             (Some(data), _) => data.clone(),
             (None, Some(folder)) => folder.path().to_owned(),
@@ -190,13 +194,7 @@ impl Node {
             bustle: Bustle::new(),
         });
         await_port(rpc).await?;
-        inner.go_to_the_past().await?;
-        match first {
-            Some(first) => reorg::copy_without(&*first, &*inner.rpc().await?, &BTreeSet::new()).await?,
-            None => inner.mine(coinbase_maturity + 5).await?,
-        }
-        let ticker = options.block_interval.map(|interval| tokio::spawn(tick(inner.clone(), interval)));
-        Ok(Self { options, rpc, inner, ticker })
+        Ok(Self { options, rpc, inner, ticker: None })
     }
 
     /// A second handle of this node. Its requests fail once the node is stopped.
@@ -308,6 +306,11 @@ impl Node {
             remembers_from_daa: remembered.header.daa_score,
             faucet: self.inner.faucet.address().to_string(),
         })
+    }
+
+    /// The DAA score of the virtual block.
+    pub(crate) async fn daa_score(&self) -> anyhow::Result<u64> {
+        Ok(self.rpc().await?.get_server_info().await?.virtual_daa_score)
     }
 
     /// The node's whole interface, for tests that need more.

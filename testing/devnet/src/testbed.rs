@@ -17,6 +17,7 @@ use crate::{
     signer_binary,
     up::fresh_address,
 };
+pub(crate) use security::confirm_policy;
 pub use security::start_secured;
 
 pub(crate) const BLOCK_INTERVAL: Duration = Duration::from_millis(100);
@@ -140,8 +141,10 @@ impl Testbed {
         };
         let whole = async {
             eprintln!("  starting the signers");
+            let mut depths = profile.depths();
+            depths.final_ = options.final_depth.unwrap_or(depths.final_);
             for fleet in std::iter::once(&mut testbed.fleet).chain(&mut testbed.control) {
-                start_signers(fleet, options).await?;
+                start_signers(fleet, options, depths).await?;
             }
             eprintln!("  depositing the funds, and mining until they can be spent");
             testbed.fund(options.funds).await?;
@@ -231,9 +234,11 @@ impl Profile {
     }
 }
 
-async fn start_signers(fleet: &mut Fleet, options: &TestbedOptions) -> anyhow::Result<()> {
-    let mut depths = options.profile.depths();
-    depths.final_ = options.final_depth.unwrap_or(depths.final_);
+pub(crate) async fn start_signers(
+    fleet: &mut Fleet,
+    options: &TestbedOptions,
+    depths: Depths,
+) -> anyhow::Result<()> {
     for signer in &fleet.signers {
         fleet.group = signer.change_config(|config| config.depths = depths)?.group()?;
     }
@@ -248,7 +253,7 @@ async fn start_signers(fleet: &mut Fleet, options: &TestbedOptions) -> anyhow::R
     fleet.await_ready(READY_WITHIN).await
 }
 
-fn fleet_options(options: &TestbedOptions, kaspa_node: String) -> anyhow::Result<FleetOptions> {
+pub(crate) fn fleet_options(options: &TestbedOptions, kaspa_node: String) -> anyhow::Result<FleetOptions> {
     let mut policy = options.policy.clone();
     policy.batch.wait_ms = Some(options.batch_wait_ms);
     if options.consolidates {

@@ -1,13 +1,17 @@
 //! Makes two nodes that know nothing of each other for a while, so that members who ask different nodes see different
 //! coins.
 
-use std::time::{Duration, Instant};
+use std::{
+    collections::BTreeSet,
+    net::SocketAddr,
+    time::{Duration, Instant},
+};
 
 use anyhow::{Context, bail};
 use tokio::time::sleep;
 
 use super::{Node, NodeOptions};
-use crate::reorg::refuse_forgotten;
+use crate::reorg::{copy_without, refuse_forgotten};
 
 const CONNECTED_WITHIN: Duration = Duration::from_secs(20);
 
@@ -19,15 +23,21 @@ impl Node {
             NodeOptions { coinbase_maturity: self.inner.coinbase_maturity, ..NodeOptions::default() };
         let _chain = self.inner.chain.lock().await;
         refuse_forgotten(&*self.rpc().await?).await?;
-        Self::start_with(options, Some(self.rpc().await?)).await
+        let node = Self::start_empty(options).await?;
+        copy_without(&*self.rpc().await?, &*node.rpc().await?, &BTreeSet::new()).await?;
+        Ok(node)
     }
 
     /// Connects the two nodes. From now on each hears of the other's blocks and transactions. It hears of older blocks
     /// with the next new one.
     pub async fn connect(&self, other: &Self) -> anyhow::Result<()> {
-        let address = other.options.p2p.context("a started node has an address for others")?;
+        self.connect_to(other.options.p2p.context("a started node has an address for others")?).await
+    }
+
+    /// The same with the node at an address.
+    pub(crate) async fn connect_to(&self, address: SocketAddr) -> anyhow::Result<()> {
+        self.dial(address).await?;
         let rpc = self.rpc().await?;
-        rpc.add_peer(address.to_string().parse()?, true).await?;
         let deadline = Instant::now() + CONNECTED_WITHIN;
         while rpc.get_connected_peer_info().await?.peer_info.is_empty() {
             if Instant::now() > deadline {
@@ -36,5 +46,10 @@ impl Node {
             sleep(Duration::from_millis(20)).await;
         }
         Ok(())
+    }
+
+    /// Lets the node connect to a peer now, unless it is connected. It does not wait for that.
+    pub(crate) async fn dial(&self, address: SocketAddr) -> anyhow::Result<()> {
+        Ok(self.rpc().await?.add_peer(address.to_string().parse()?, true).await?)
     }
 }

@@ -14,7 +14,7 @@ use tokio::{process::Command, time::sleep};
 
 use super::READY_WITHIN;
 use crate::{
-    Fleet,
+    Fleet, Signer,
     fleet::{CERTIFICATE, igra_binary, keygen},
     signer_binary,
 };
@@ -34,10 +34,10 @@ pub async fn start_secured(fleet: &mut Fleet, daily_limit: Sompi) -> anyhow::Res
         signer.command(&["pin", &policy.binding().owners.to_string()]).await?;
     }
     fleet.start_signers()?;
-    let (hash, began) = (policy.hash().to_string(), Instant::now());
+    let began = Instant::now();
     for signer in &fleet.signers {
         while !signer.api.is_ready().await {
-            let confirmed = signer.command(&["policy", "confirm", "--reason", "a new group", &hash]).await;
+            let confirmed = confirm_policy(fleet, signer).await;
             if confirmed.is_ok() || began.elapsed() > READY_WITHIN {
                 confirmed?;
                 break;
@@ -46,6 +46,12 @@ pub async fn start_secured(fleet: &mut Fleet, daily_limit: Sompi) -> anyhow::Res
         }
     }
     Ok(())
+}
+
+/// Confirms the owners' policy at a member with an empty database, as its administrator does.
+pub(crate) async fn confirm_policy(fleet: &Fleet, signer: &Signer) -> anyhow::Result<()> {
+    let hash = SignedPolicy::load(&fleet.folder().join(SIGNED_POLICY_FILE))?.hash().to_string();
+    signer.command(&["policy", "confirm", "--reason", "a new database", &hash]).await.map(drop)
 }
 
 async fn require_tls_and_token(fleet: &mut Fleet) -> anyhow::Result<()> {

@@ -1,0 +1,130 @@
+//! Runs several Kaspa nodes that mine at the same time, so that their blocks form a DAG as on mainnet.
+//!
+//! Each node is the peer of one more node, the hub, through a link of its own. The hub has the faucet and no faults, so
+//! it shows what the chain really did.
+
+use std::{sync::Arc, time::Duration};
+
+use anyhow::Context;
+use kaspa_addresses::Address;
+use rand::{Rng, SeedableRng, rngs::StdRng, seq::SliceRandom};
+use tokio::{
+    sync::watch,
+    task::JoinSet,
+    time::{Instant, sleep, sleep_until},
+};
+
+use crate::{
+    Flow, Link, Node, NodeOptions,
+    miner::{Filling, give, make_block, simnet_address},
+    up::fresh_address,
+};
+
+/// The mean time between two blocks.
+const BLOCK_INTERVAL: Duration = Duration::from_millis(100);
+/// A miner holds its block for a random part of this time, as if it were far away. That makes the DAG wide.
+const MINERS_DELAY: Duration = Duration::from_millis(500);
+/// Without a limit, a slow machine widens the DAG, which makes the nodes slower still.
+const BLOCKS_IN_FLIGHT: usize = 6;
+/// A node that is further behind the hub, in DAA score, mines nothing. So no reorganisation reaches the depth `coin`.
+const IN_STEP: u64 = 20;
+
+/// The hub, the other nodes, and their miners. It must be stopped with [`Dag::stop`].
+pub(crate) struct Dag {
+    pub hub: Node,
+    pub peers: Vec<Peer>,
+    /// The nodes that the miners use, besides the hub.
+    mining: watch::Sender<Vec<Arc<Node>>>,
+    /// One task.
+    miners: JoinSet<()>,
+}
+
+/// A node with its links.
+pub(crate) struct Peer {
+    pub node: Node,
+    /// The link through which programs call the node.
+    pub rpc: Link,
+    /// The link through which the node exchanges blocks and transactions with the hub.
+    pub p2p: Link,
+}
+
+impl Dag {
+    /// Starts the hub and so many other nodes, and begins to mine.
+    pub(crate) async fn start(peers: usize, seed: u64) -> anyhow::Result<Self> {
+        let hub = Node::start(NodeOptions::default()).await?;
+        let mut dag =
+            Self { hub, peers: Vec::new(), mining: watch::Sender::default(), miners: JoinSet::new() };
+        for _ in 0..peers {
+            let node = dag.hub.fork().await?;
+            let rpc = Link::to(node.options().rpc.context("a started node has an address")?).await?;
+            let p2p = Link::to(dag.hub.options().p2p.context("a started node has an address")?).await?;
+            node.connect_to(p2p.address()).await?;
+            dag.peers.push(Peer { node, rpc, p2p });
+        }
+        dag.tell_miners();
+        let (hub, reward_to) = (Arc::new(dag.hub.handle()), simnet_address(&fresh_address())?);
+        dag.miners.spawn(mine(hub, dag.mining.subscribe(), reward_to, StdRng::seed_from_u64(seed)));
+        Ok(dag)
+    }
+
+    /// Changes the flow between a node and the hub.
+    pub(crate) async fn set_p2p(&self, peer: usize, flow: Flow) -> anyhow::Result<()> {
+        let Peer { node, p2p, .. } = &self.peers[peer];
+        p2p.set(flow);
+        self.tell_miners();
+        // By itself, a node redials a lost peer only after minutes.
+        node.dial(p2p.address()).await
+    }
+
+    /// Replaces a node by one without blocks, which fetches the chain from the hub.
+    pub(crate) async fn empty(&mut self, peer: usize) -> anyhow::Result<()> {
+        let Peer { node, rpc, p2p } = self.peers.remove(peer);
+        let options = NodeOptions { folder: None, ..node.stop().await? };
+        let node = Node::start_empty(options).await?;
+        node.dial(p2p.address()).await?;
+        self.peers.insert(peer, Peer { node, rpc, p2p });
+        self.tell_miners();
+        Ok(())
+    }
+
+    pub(crate) async fn stop(mut self) -> anyhow::Result<()> {
+        self.miners.shutdown().await;
+        for peer in self.peers {
+            peer.node.stop().await?;
+        }
+        self.hub.stop().await.map(drop)
+    }
+
+    fn tell_miners(&self) {
+        let connected = self.peers.iter().filter(|peer| peer.p2p.flow() == Flow::OPEN);
+        self.mining.send_replace(connected.map(|peer| Arc::new(peer.node.handle())).collect());
+    }
+}
+
+/// Finds blocks at random times on random nodes.
+async fn mine(hub: Arc<Node>, others: watch::Receiver<Vec<Arc<Node>>>, reward_to: Address, mut dice: StdRng) {
+    let (mut in_flight, mut due) = (JoinSet::new(), Instant::now());
+    loop {
+        due = (due + BLOCK_INTERVAL.mul_f64(-(1.0 - dice.r#gen::<f64>()).ln())).max(Instant::now());
+        sleep_until(due).await;
+        while in_flight.try_join_next().is_some() {}
+        if in_flight.len() >= BLOCKS_IN_FLIGHT {
+            in_flight.join_next().await;
+        }
+        let node = others.borrow().choose(&mut dice).unwrap_or(&hub).clone();
+        let (hub, reward_to, delay) = (hub.clone(), reward_to.clone(), MINERS_DELAY.mul_f64(dice.r#gen()));
+        in_flight.spawn(async move {
+            if let Err(error) = mine_one(&node, &hub, &reward_to, delay).await {
+                tracing::debug!(error = %format!("{error:#}"), "no block was made");
+            }
+        });
+    }
+}
+
+async fn mine_one(node: &Node, hub: &Node, reward_to: &Address, delay: Duration) -> anyhow::Result<()> {
+    let tip = hub.daa_score().await?;
+    let node = if node.daa_score().await.is_ok_and(|own| own + IN_STEP >= tip) { node } else { hub };
+    let block = make_block(&*node.rpc().await?, reward_to, || Filling::Mempool, None).await?;
+    sleep(delay).await;
+    give(&*node.rpc().await?, block).await.map(drop)
+}

@@ -1,0 +1,235 @@
+//! Judges each view of the run against the group's promises. It believes only the hub's chain.
+
+use std::{collections::BTreeMap, time::Duration};
+
+use serde::Serialize;
+
+use super::{
+    client::Request,
+    observe::{Health, State, View},
+    schedule::MEMBERS,
+    site::{DEPTHS, FORWARDERS_NODES, NODES},
+};
+use crate::Utxo;
+
+const QUORUM: usize = 3;
+/// A request may wait for so many blocks while a quorum is ready.
+const PAYS_WITHIN: u64 = 9 * DEPTHS.coin;
+/// A program notices a stalled node after 30 seconds.
+const NOTICES_WITHIN: Duration = Duration::from_secs(45);
+/// A circuit breaker pauses for 30 seconds, and a call to the other node may wait as long.
+const RETURNS_WITHIN: Duration = Duration::from_secs(75);
+
+/// What a finding contradicts.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub(super) enum Promise {
+    /// A request is paid at most once, and only if the policy allows it. Nothing else is paid.
+    PaidOnce,
+    /// What a member reports as settled, paid or void is so on the chain.
+    ReportsChain,
+    /// A settled payment stays settled, unless the chain undoes it.
+    SettledStays,
+    /// A group that reports ready pays within [`PAYS_WITHIN`], and so does the forwarder.
+    ReadyPays,
+    /// No program reports ready with a stalled node.
+    NoticesStall,
+    /// A program uses one of its nodes if that works.
+    UsesWorkingNode,
+    /// After the last fault, all members become ready and all requests end.
+    EndsAfterHealing,
+    /// The members' feeds equal each other and the chain.
+    FeedsEqualChain,
+}
+
+#[derive(Debug, Serialize)]
+pub(super) struct Finding {
+    pub second: u64,
+    pub promise: Promise,
+    pub text: String,
+}
+
+#[derive(Default)]
+pub(super) struct Checker {
+    /// The first one for each promise and subject.
+    pub findings: Vec<Finding>,
+    /// The most blocks that a request has waited while a quorum was ready, or a deposit while the forwarder was.
+    pub longest_wait: u64,
+    reported: Vec<(Promise, String)>,
+    /// By member and request, the payment that the member has reported as settled.
+    settled: BTreeMap<(usize, usize), Utxo>,
+    /// By request or deposit, the blocks for which it has waited while those were ready who must act on it.
+    waited: BTreeMap<String, u64>,
+    users: BTreeMap<&'static str, NodeUser>,
+    daa_score: u64,
+    time: Duration,
+}
+
+/// The times from which a program's use of its nodes is judged.
+#[derive(Clone, Copy)]
+struct NodeUser {
+    daa_score: Option<u64>,
+    /// Its score changed, or it was not ready.
+    moved: Duration,
+    /// It had a node, or none of its nodes worked.
+    was_right: Duration,
+}
+
+impl Checker {
+    /// A member that has lost its database reads the chain again.
+    pub(super) fn forget(&mut self, member: usize) {
+        self.settled.retain(|(of, _), _| *of != member);
+    }
+
+    pub(super) fn judge(&mut self, view: &View, requests: &[Request]) {
+        self.time = view.time;
+        for (amount, payments) in &view.payments {
+            let allowed = requests.iter().filter(|it| it.amount.0 == *amount && !it.is_held).count();
+            if payments.len() > allowed {
+                self.find(Promise::PaidOnce, &format!("{amount} sompi"), format!("was paid by {payments:?}"));
+            }
+        }
+        let ready = view.members.iter().flatten().filter(|member| member.is_ready()).count();
+        for (number, request) in requests.iter().enumerate() {
+            let payment = view.payments.get(&request.amount.0).and_then(|payments| payments.first());
+            self.judge_reports(number, request, payment);
+            if payment.is_none() && !request.is_cancelled && ready >= QUORUM {
+                self.judge_wait("the group", &request.id, view);
+            }
+        }
+        for deposit in view.deposits.iter().filter(|_| view.forwarder.as_ref().is_some_and(Health::is_ready))
+        {
+            self.judge_wait("the forwarder", &deposit.transaction, view);
+        }
+        for ((name, member), nodes) in MEMBERS.into_iter().zip(&view.members).zip(NODES) {
+            self.judge_nodes(name, member.as_ref(), nodes, view);
+        }
+        self.judge_nodes("the forwarder", view.forwarder.as_ref(), FORWARDERS_NODES, view);
+        self.daa_score = view.daa_score;
+    }
+
+    fn judge_reports(&mut self, number: usize, request: &Request, payment: Option<&Utxo>) {
+        for (member, (name, state)) in MEMBERS.into_iter().zip(request.states).enumerate() {
+            let (id, before) = (&request.id, self.settled.get(&(member, number)));
+            match (state, payment) {
+                (State::Settled | State::Paid, Some(payment)) => {
+                    self.settled.insert((member, number), payment.clone());
+                }
+                (State::Settled | State::Paid, None) | (State::Void, Some(_)) => {
+                    let text = format!("reports {id} as {state:?}, and the chain has {payment:?}");
+                    self.find(Promise::ReportsChain, name, text);
+                }
+                (_, Some(_)) if before == payment => {
+                    let text = format!("took {id} back from Settled to {state:?}, and the chain did not");
+                    self.find(Promise::SettledStays, name, text);
+                }
+                (_, _) => {}
+            }
+        }
+    }
+
+    fn judge_wait(&mut self, ready: &str, waiting: &str, view: &View) {
+        let passed = view.daa_score.saturating_sub(self.daa_score);
+        let waited =
+            *self.waited.entry(waiting.to_owned()).and_modify(|waited| *waited += passed).or_default();
+        self.longest_wait = self.longest_wait.max(waited);
+        if waited > PAYS_WITHIN {
+            self.find(
+                Promise::ReadyPays,
+                ready,
+                format!("was ready for {waited} blocks while {waiting} waited"),
+            );
+        }
+    }
+
+    fn judge_nodes(&mut self, name: &'static str, health: Option<&Health>, nodes: &[usize], view: &View) {
+        let Some(health) = health else {
+            self.users.remove(name);
+            return;
+        };
+        let (now, daa_score) = (view.time, health.daa_score);
+        let user = self.users.entry(name).or_insert(NodeUser { daa_score, moved: now, was_right: now });
+        if std::mem::replace(&mut user.daa_score, daa_score) != daa_score
+            || daa_score.is_none()
+            || !health.is_ready()
+        {
+            user.moved = now;
+        }
+        if health.has_node || !nodes.iter().any(|node| view.node_works[*node]) {
+            user.was_right = now;
+        }
+        let (stalled, down) = (now - user.moved, now - user.was_right);
+        if stalled > NOTICES_WITHIN {
+            let text = format!("is ready with a node that has stood still for {} s", stalled.as_secs());
+            self.find(Promise::NoticesStall, name, text);
+        }
+        if down > RETURNS_WITHIN {
+            let text = format!("has not used a node that has worked for {} s: {health}", down.as_secs());
+            self.find(Promise::UsesWorkingNode, name, text);
+        }
+    }
+
+    fn find(&mut self, promise: Promise, subject: &str, text: String) {
+        let key = (promise, subject.to_owned());
+        if !self.reported.contains(&key) {
+            self.reported.push(key);
+            self.findings.push(Finding {
+                second: self.time.as_secs(),
+                promise,
+                text: format!("{subject} {text}"),
+            });
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A view in which everything works, and the request has these payments.
+    fn view(second: u64, request: &Request, payments: &[&str]) -> View {
+        let daa_score = 10 * second;
+        let health = Health { failures: vec![], has_node: true, daa_score: Some(daa_score) };
+        let utxo = |transaction: &&str| Utxo {
+            transaction: transaction.to_string(),
+            index: 0,
+            amount_sompi: request.amount.0,
+            daa_score: 1,
+            coinbase: false,
+        };
+        View {
+            time: Duration::from_secs(second),
+            daa_score,
+            payments: BTreeMap::from([(request.amount.0, payments.iter().map(utxo).collect())]),
+            node_works: [true; MEMBERS.len()],
+            members: MEMBERS.map(|_| Some(health.clone())),
+            deposits: vec![],
+            forwarder: Some(health),
+        }
+    }
+
+    /// The promises that are broken if alpha reports these states, one each minute, beside these payments.
+    fn broken(mut request: Request, steps: &[(State, &[&str])]) -> Vec<Promise> {
+        let mut checker = Checker::default();
+        for (minute, (state, payments)) in steps.iter().enumerate() {
+            request.states[0] = *state;
+            checker.judge(&view(60 * minute as u64, &request, payments), std::slice::from_ref(&request));
+        }
+        checker.findings.iter().map(|finding| finding.promise).collect()
+    }
+
+    #[test]
+    fn each_wrong_payment_or_report_is_found_and_a_real_reorganisation_is_not() {
+        use {Promise::*, State::*};
+        let plain = || Request::new(0, false, false);
+
+        assert_eq!(broken(plain(), &[(Waiting, &[]), (Settled, &["a"]), (Paid, &["a"])]), []);
+        assert_eq!(broken(plain(), &[(Settled, &["a"]), (Waiting, &[]), (Accepted, &["b"])]), []);
+        assert_eq!(broken(plain(), &[(Settled, &["a"]), (Waiting, &["a"])]), [SettledStays]);
+        assert_eq!(broken(plain(), &[(Paid, &["a", "b"])]), [PaidOnce]);
+        assert_eq!(broken(Request::new(0, true, true), &[(Paid, &["a"])]), [PaidOnce]);
+        assert_eq!(broken(plain(), &[(Void, &["a"])]), [ReportsChain]);
+        assert_eq!(broken(plain(), &[(Settled, &[])]), [ReportsChain]);
+        assert_eq!(broken(plain(), &[(Waiting, &[][..]); 3]), [ReadyPays]);
+    }
+}

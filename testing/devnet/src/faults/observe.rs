@@ -1,0 +1,154 @@
+//! Reads what the chain has done, which nodes work, and what the members say.
+
+use std::{collections::BTreeMap, fmt, time::Duration};
+
+use futures::future::join_all;
+use serde_json::Value;
+
+use super::{
+    client::Request,
+    schedule::MEMBERS,
+    site::{ACCOUNTS, DEPTHS, Site},
+};
+use crate::{ApiClient, Flow, Utxo, deposits};
+
+/// What was seen in one step of the run.
+#[derive(Default)]
+pub(super) struct View {
+    pub time: Duration,
+    /// That of the hub, before the members were asked.
+    pub daa_score: u64,
+    /// The recipient's UTXOs at the hub, by amount, after the members were asked. Each is one payment.
+    pub payments: BTreeMap<u64, Vec<Utxo>>,
+    /// For each member, whether its own node can be called and is in step with the hub.
+    pub node_works: [bool; MEMBERS.len()],
+    /// None for a member that does not respond.
+    pub members: [Option<Health>; MEMBERS.len()],
+    /// The customers' UTXOs that are not forwarded yet.
+    pub deposits: Vec<Utxo>,
+    pub forwarder: Option<Health>,
+}
+
+/// What a program says about itself.
+#[derive(Clone, Default)]
+pub(super) struct Health {
+    /// The messages of the checks that fail.
+    pub failures: Vec<String>,
+    pub has_node: bool,
+    /// That of the node that it uses. Only signers show it.
+    pub daa_score: Option<u64>,
+}
+
+/// How far a request has come at one member.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum State {
+    #[default]
+    Unknown,
+    /// No transaction for it is in the chain.
+    Waiting,
+    /// Its payment is in the chain and not settled, or its void is not final.
+    Accepted,
+    Settled,
+    Paid,
+    Void,
+}
+
+pub(super) async fn look(site: &Site, requests: &mut [Request], time: Duration) -> anyhow::Result<View> {
+    let mut view = View { time, daa_score: site.dag.hub.daa_score().await?, ..View::default() };
+    for (works, peer) in view.node_works.iter_mut().zip(&site.dag.peers) {
+        let is_in_step = peer.node.daa_score().await? + DEPTHS.coin / 2 >= view.daa_score;
+        *works = is_in_step && [&peer.rpc, &peer.p2p].iter().all(|link| link.flow() == Flow::OPEN);
+    }
+    let asking = site.fleet.signers.iter().enumerate().map(|(at, signer)| ask(&signer.api, at, requests));
+    for (member, answers) in join_all(asking).await.into_iter().enumerate() {
+        let Some((health, states)) = answers else { continue };
+        view.members[member] = Some(health);
+        states.into_iter().for_each(|(request, state)| requests[request].states[member] = state);
+    }
+    view.forwarder = forwarder(site).await;
+    for account in 0..ACCOUNTS {
+        view.deposits.extend(site.dag.hub.utxos(&deposits::address(&site.fleet.group, account)).await?);
+    }
+    for utxo in site.dag.hub.utxos(&site.recipient).await? {
+        view.payments.entry(utxo.amount_sompi).or_default().push(utxo);
+    }
+    Ok(view)
+}
+
+/// A member's health, and the states that may have changed there, by the number of the request.
+async fn ask(api: &ApiClient, member: usize, requests: &[Request]) -> Option<(Health, Vec<(usize, State)>)> {
+    let health = Health::of_signer(&api.health().await.ok()?.body)?;
+    let open = api.get("/v1/events?open=true&limit=500").await.ok()?.body;
+    let open =
+        open["events"].as_array()?.iter().filter_map(|it| Some((it["event"].as_str()?, State::of(it))));
+    let (open, mut states) = (BTreeMap::from_iter(open), Vec::new());
+    for (number, request) in requests.iter().enumerate() {
+        if let Some(state) = open.get(request.key.as_str()) {
+            states.push((number, *state));
+        } else if !request.states[member].is_final() {
+            let answer = api.event(&request.key).await.ok()?;
+            match answer.status.as_u16() {
+                200 => states.push((number, State::of(&answer.body))),
+                404 => states.push((number, State::Unknown)),
+                _ => break,
+            }
+        }
+    }
+    Some((health, states))
+}
+
+async fn forwarder(site: &Site) -> Option<Health> {
+    let forwarder = site.forwarder.as_ref()?;
+    let (status, cause) = forwarder.get("/health/ready").await.ok()?;
+    Some(Health {
+        failures: Vec::from_iter((status != 200).then_some(cause)),
+        has_node: forwarder.metric(r#"trouble{kind="node"}"#).await? == 0.0,
+        daa_score: None,
+    })
+}
+
+impl Health {
+    pub(super) fn is_ready(&self) -> bool {
+        self.failures.is_empty()
+    }
+
+    fn of_signer(health: &Value) -> Option<Self> {
+        let checks = health["checks"].as_array()?;
+        let node = checks.iter().find(|check| check["name"] == "kaspa-node")?;
+        let failed = checks.iter().filter(|check| check["status"] == "fail");
+        Some(Self {
+            failures: failed.map(|check| check["message"].to_string()).collect(),
+            has_node: node["status"] != "fail",
+            daa_score: node["details"]["virtualDaa"].as_u64(),
+        })
+    }
+}
+
+impl State {
+    pub(super) fn is_final(self) -> bool {
+        matches!(self, Self::Paid | Self::Void)
+    }
+
+    fn of(request: &Value) -> Self {
+        match request["state"].as_str() {
+            Some("paid") => Self::Paid,
+            Some("void") => Self::Void,
+            Some("settled") if request["kind"] != "void" => Self::Settled,
+            Some("accepted" | "settled") => Self::Accepted,
+            Some(_) | None => Self::Waiting,
+        }
+    }
+}
+
+impl fmt::Display for Health {
+    fn fmt(&self, out: &mut fmt::Formatter) -> fmt::Result {
+        out.write_str(&self.failures.join(", "))
+    }
+}
+
+impl fmt::Display for View {
+    fn fmt(&self, out: &mut fmt::Formatter) -> fmt::Result {
+        let ready = self.members.iter().flatten().filter(|member| member.is_ready()).count();
+        write!(out, "{} blocks, {ready} members ready, {} payments", self.daa_score, self.payments.len())
+    }
+}

@@ -1,0 +1,173 @@
+//! Says which fault comes when. At most two last at the same time in a random schedule.
+
+use std::{collections::VecDeque, fmt, str::FromStr};
+
+use anyhow::{Context, ensure};
+use rand::{Rng, SeedableRng, rngs::StdRng, seq::SliceRandom};
+use strum::{Display, EnumString, VariantArray};
+
+pub(super) const MEMBERS: [&str; 4] = ["alpha", "beta", "gamma", "delta"];
+
+/// What happens to a member, or to its own Kaspa node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Display, EnumString, VariantArray)]
+#[strum(serialize_all = "kebab-case")]
+pub(super) enum Kind {
+    /// The signer gets SIGKILL.
+    Kill,
+    /// The same, and it returns without its database.
+    LoseDisk,
+    /// The node closes every RPC connection.
+    Cut,
+    /// The node leaves every RPC call without a response.
+    Mute,
+    /// The node gets no blocks, keeps its peer, and says that it is synced.
+    Stall,
+    /// The node gets blocks more slowly than they are made.
+    Lag,
+    /// The node loses its blocks, and fetches them slowly until the fault ends.
+    Resync,
+}
+
+/// One fault, with the seconds of its beginning and its end.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) struct Planned {
+    from: u64,
+    to: u64,
+    kind: Kind,
+    member: usize,
+}
+
+/// The beginning or the end of a fault.
+#[derive(Clone, Copy)]
+pub(super) struct Change {
+    pub second: u64,
+    pub begins: bool,
+    pub kind: Kind,
+    pub member: usize,
+}
+
+#[derive(Debug, PartialEq, Eq)]
+pub(super) struct Schedule(Vec<Planned>);
+
+impl Schedule {
+    /// Two sequences of faults, side by side.
+    pub(super) fn random(seed: u64, seconds: u64) -> Self {
+        let (mut dice, mut faults) = (StdRng::seed_from_u64(seed), Vec::<Planned>::new());
+        for _ in 0..2 {
+            let mut from = dice.gen_range(5..30);
+            while from < seconds {
+                let kind = *Kind::VARIANTS.choose(&mut dice).expect("there are kinds of faults");
+                let (to, member) = (from + dice.gen_range(5..90), dice.gen_range(0..MEMBERS.len()));
+                let next = Planned { from, to, kind, member };
+                if !faults.iter().any(|other| other.collides(&next)) {
+                    faults.push(next);
+                    from = to + dice.gen_range(1..30);
+                }
+            }
+        }
+        faults.sort_by_key(|fault| fault.from);
+        Self(faults)
+    }
+
+    pub(super) fn of(faults: Vec<Planned>) -> anyhow::Result<Self> {
+        for (at, fault) in faults.iter().enumerate() {
+            if let Some(other) = faults[..at].iter().find(|other| other.collides(fault)) {
+                anyhow::bail!(
+                    "the end of {other} or {fault} would heal the other one: do not let them overlap"
+                );
+            }
+        }
+        Ok(Self(faults))
+    }
+
+    pub(super) fn changes(&self) -> VecDeque<Change> {
+        let both = |&Planned { from, to, kind, member }: &Planned| {
+            [(from, true), (to, false)].map(|(second, begins)| Change { second, begins, kind, member })
+        };
+        let mut changes = Vec::from_iter(self.0.iter().flat_map(both));
+        changes.sort_by_key(|change| change.second);
+        changes.into()
+    }
+}
+
+impl Planned {
+    /// Whether both use the same process or link at the same time.
+    fn collides(&self, other: &Self) -> bool {
+        let part = |fault: &Self| match fault.kind {
+            Kind::Kill | Kind::LoseDisk => "signer",
+            Kind::Cut | Kind::Mute => "rpc",
+            Kind::Stall | Kind::Lag | Kind::Resync => "p2p",
+        };
+        (self.member, part(self)) == (other.member, part(other))
+            && self.from <= other.to
+            && other.from <= self.to
+    }
+}
+
+impl FromStr for Planned {
+    type Err = anyhow::Error;
+
+    fn from_str(text: &str) -> anyhow::Result<Self> {
+        let parts = || {
+            let (time, rest) = text.split_once(':')?;
+            let ((from, to), (kind, member)) = (time.split_once('-')?, rest.split_once(':')?);
+            let member = MEMBERS.iter().position(|name| *name == member)?;
+            Some(Self { from: from.parse().ok()?, to: to.parse().ok()?, kind: kind.parse().ok()?, member })
+        };
+        let fault = parts().with_context(|| {
+            let kinds = Vec::from_iter(Kind::VARIANTS.iter().map(Kind::to_string)).join(", ");
+            format!("expected two seconds, one of {kinds}, and one of {}", MEMBERS.join(", "))
+        })?;
+        ensure!(fault.from < fault.to, "a fault must end after it begins");
+        Ok(fault)
+    }
+}
+
+impl fmt::Display for Planned {
+    fn fmt(&self, out: &mut fmt::Formatter) -> fmt::Result {
+        write!(out, "{}-{}:{}:{}", self.from, self.to, self.kind, MEMBERS[self.member])
+    }
+}
+
+impl fmt::Display for Schedule {
+    fn fmt(&self, out: &mut fmt::Formatter) -> fmt::Result {
+        out.write_str(&Vec::from_iter(self.0.iter().map(Planned::to_string)).join(","))
+    }
+}
+
+impl fmt::Display for Change {
+    fn fmt(&self, out: &mut fmt::Formatter) -> fmt::Result {
+        write!(out, "{} {}: {}", self.kind, if self.begins { "begins" } else { "ends" }, MEMBERS[self.member])
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn parse(text: &str) -> anyhow::Result<Schedule> {
+        Schedule::of(text.split(',').map(str::parse).collect::<anyhow::Result<_>>()?)
+    }
+
+    #[test]
+    fn a_random_schedule_has_two_faults_at_a_time_and_can_be_repeated_from_its_text() {
+        for seed in 0..50 {
+            let schedule = Schedule::random(seed, 600);
+
+            let lasting = schedule.changes().into_iter().scan(0, |count, change| {
+                *count += if change.begins { 1 } else { -1 };
+                Some(*count)
+            });
+            assert_eq!(lasting.max(), Some(2), "{schedule}");
+            assert_eq!(parse(&schedule.to_string()).unwrap(), schedule);
+        }
+    }
+
+    #[test]
+    fn a_wrong_or_overlapping_fault_is_refused() {
+        for text in ["5-5:kill:alpha", "1-2:kill:omega", "1-2:burn:alpha", "1-9:stall:beta,5-20:resync:beta"]
+        {
+            assert!(parse(text).is_err(), "{text}");
+        }
+    }
+}
