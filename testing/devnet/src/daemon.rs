@@ -12,7 +12,12 @@ use std::{
 };
 
 use anyhow::{Context, anyhow, bail};
-use kaspa_consensus_core::config::params::{BlockrateParams, SIMNET_PARAMS};
+use kaspa_consensus_core::{
+    block::Block,
+    config::params::{BlockrateParams, SIMNET_PARAMS},
+    header::Header,
+};
+use kaspa_consensusmanager::ConsensusManager;
 use kaspa_core::{core::Core, signals::Shutdown};
 use kaspa_rpc_core::api::rpc::RpcApi;
 use kaspad_lib::{args::Args, daemon::create_core_with_runtime};
@@ -79,6 +84,19 @@ impl Daemon {
     /// The node's interface, called directly and not over a network.
     pub(crate) fn rpc(&self) -> &Arc<dyn RpcApi> {
         &self.rpc
+    }
+
+    /// Gives the node a header without its block, which its interface does not allow.
+    pub(crate) async fn insert_header(&self, header: Header) -> anyhow::Result<()> {
+        let manager = self.core.find(ConsensusManager::IDENT).context("kaspad has no consensus")?;
+        let manager = manager
+            .into_any_arc()
+            .downcast::<ConsensusManager>()
+            .ok()
+            .context("kaspad has another consensus")?;
+        let session = manager.consensus().session().await;
+        session.validate_and_insert_block(Block::from_header(header)).virtual_state_task.await?;
+        Ok(())
     }
 
     /// Stops the node and closes its folder.

@@ -9,7 +9,6 @@ mod riches;
 
 use std::{
     cmp::Reverse,
-    collections::BTreeSet,
     net::{Ipv4Addr, SocketAddr},
     path::PathBuf,
     sync::{
@@ -158,12 +157,17 @@ impl Node {
     /// Starts a node, makes the first blocks so that it counts as synced and the faucet has coins, and waits for its
     /// port. A node with a memory has then already forgotten its first blocks.
     pub async fn start(options: NodeOptions) -> anyhow::Result<Self> {
+        let node = Self::start_with_first_blocks(options).await?;
+        node.come_to_the_present().await?;
+        Ok(node)
+    }
+
+    async fn start_with_first_blocks(options: NodeOptions) -> anyhow::Result<Self> {
         let mut node = Self::start_empty(options).await?;
         node.inner.go_to_the_past().await?;
         node.mine(node.options.coinbase_maturity + 5).await?;
         let interval = node.options.block_interval;
         node.ticker = interval.map(|interval| tokio::spawn(tick(node.inner.clone(), interval)));
-        node.come_to_the_present().await?;
         Ok(node)
     }
 

@@ -33,7 +33,7 @@ impl Node {
     /// [`Node::come_to_the_present`].
     pub async fn start_in_the_past(options: NodeOptions) -> anyhow::Result<Self> {
         ensure!(options.memory.is_some(), "only the chain of a node with a memory begins in the past");
-        Self::start_with(options, None).await
+        Self::start_with_first_blocks(options).await
     }
 
     /// Lets the days pass since [`Node::start_in_the_past`]. Afterwards the node has forgotten all blocks that it had

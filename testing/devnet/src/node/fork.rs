@@ -28,6 +28,17 @@ impl Node {
         Ok(node)
     }
 
+    /// Gives this node the headers of another one's first few hundred blocks. A node that catches up has headers before
+    /// it has their blocks.
+    pub async fn learn_headers_of(&self, other: &Self) -> anyhow::Result<()> {
+        let (rpc, daemon) = (other.rpc().await?, self.inner.daemon.lock().await);
+        let first = rpc.get_block_dag_info().await?.pruning_point_hash;
+        for block in rpc.get_blocks(Some(first), true, false).await?.blocks {
+            daemon.as_ref().context("the node is stopped")?.insert_header(block.header.try_into()?).await?;
+        }
+        Ok(())
+    }
+
     /// Connects the two nodes. From now on each hears of the other's blocks and transactions. It hears of older blocks
     /// with the next new one.
     pub async fn connect(&self, other: &Self) -> anyhow::Result<()> {

@@ -46,9 +46,13 @@ impl Edge {
 
     /// Takes inputs until one fits.
     pub async fn until(&mut self, fits: impl Fn(&Input) -> bool) -> Input {
+        self.until_within(PATIENCE, fits).await
+    }
+
+    pub async fn until_within(&mut self, patience: Duration, fits: impl Fn(&Input) -> bool) -> Input {
         let start = Instant::now();
         loop {
-            let left = PATIENCE.saturating_sub(start.elapsed());
+            let left = patience.saturating_sub(start.elapsed());
             let input = timeout(left, self.inputs.recv())
                 .await
                 .expect("no such input came in time")

@@ -4,6 +4,7 @@
 mod birthday;
 mod catching_up;
 mod edge;
+mod failover;
 mod imitations;
 mod owners;
 mod proxy;
