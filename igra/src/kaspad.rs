@@ -1,13 +1,17 @@
 //! A client of a Kaspa node, for the commands that use the chain without a signer.
 
+mod nodes;
 mod utxo_stream;
 
 use std::{sync::Arc, time::Duration};
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, anyhow, ensure};
 use clap::{Args, value_parser};
 use igra_group::Network;
-use igra_tx::{Coin, FeeRate, MINIMUM_SOMPI_PER_GRAM, Script, node::Refusal};
+use igra_tx::{
+    Coin, FeeRate, MINIMUM_SOMPI_PER_GRAM, Script,
+    node::{Refusal, with_advice},
+};
 use kaspa_consensus_core::{Hash, tx::Transaction};
 use kaspa_grpc_client::GrpcClient;
 use kaspa_rpc_core::{
@@ -16,7 +20,9 @@ use kaspa_rpc_core::{
 };
 use tokio::{sync::Mutex, time::timeout};
 
-use self::utxo_stream::UtxoStream;
+pub use self::nodes::{NodeFlags, Nodes};
+use self::{nodes::SharedProgress, utxo_stream::UtxoStream};
+use crate::terminal::in_words;
 
 /// The most addresses in one request. A Kaspa node does not page its response, and a busy one fails on many more.
 pub const PAGE: usize = 1_000;
@@ -24,14 +30,6 @@ pub const PAGE: usize = 1_000;
 pub const IN_FLIGHT: usize = 32;
 const TIMEOUT: Duration = Duration::from_secs(30);
 const SUBMIT: &str = "submit a transaction";
-
-/// Where the Kaspa node is.
-#[derive(Args, Debug)]
-pub struct NodeFlags {
-    /// A Kaspa node that runs with --utxoindex. Repeat it for spare nodes: the first usable one is chosen
-    #[arg(long, required = true, value_name = "GRPC://HOST:PORT", value_parser = grpc_url)]
-    node: Vec<String>,
-}
 
 /// The fee rate of the transactions that a command builds.
 #[derive(Args, Debug)]
@@ -48,6 +46,7 @@ pub struct Kaspad {
     utxo_stream: Mutex<Option<UtxoStream>>,
     url: String,
     network: Network,
+    progress: SharedProgress,
 }
 
 /// The response to a submitted transaction. Only the chain proves that a transaction is accepted.
@@ -63,20 +62,17 @@ pub enum Submitted {
     Rejected(String),
 }
 
-impl NodeFlags {
-    /// Connects to the first Kaspa node that is on this network, is synced, and has a UTXO index.
-    pub async fn connect(&self, network: Network) -> Result<Kaspad> {
-        let (last, preferred) = self.node.split_last().context("specify a Kaspa node with --node")?;
-        for url in preferred {
-            if let Ok(node) = Self::connect_to(url.clone(), network).await {
-                return Ok(node);
-            }
+impl FeeRateFlag {
+    pub async fn or_estimate(&self, node: &Kaspad) -> Result<FeeRate> {
+        match self.fee_rate {
+            Some(rate) => Ok(FeeRate::new(rate)),
+            None => node.fee_rate().await,
         }
-        let node = Self::connect_to(last.clone(), network).await;
-        if preferred.is_empty() { node } else { node.context("none of the Kaspa nodes is usable") }
     }
+}
 
-    async fn connect_to(url: String, network: Network) -> Result<Kaspad> {
+impl Kaspad {
+    async fn connect(url: String, network: Network, progress: SharedProgress) -> Result<Self> {
         // The client checks its own time limit only every ten seconds, so ours comes first.
         let (mode, limit_ms) = (NotificationMode::Direct, Some(2_000 * TIMEOUT.as_secs()));
         let connecting = GrpcClient::connect_with_args(
@@ -90,27 +86,19 @@ impl NodeFlags {
             Arc::default(),
         );
         let failed = || format!("could not connect to the Kaspa node at {url}");
-        let client = timeout(TIMEOUT, connecting).await.with_context(failed)?.with_context(failed)?;
-        let node = Kaspad { client, utxo_stream: Mutex::default(), url, network };
+        let client = timeout(TIMEOUT, connecting).await.with_context(failed)?;
+        let client =
+            client.map_err(|error| anyhow!(with_advice(in_words(&error.into())))).with_context(failed)?;
+        let node = Self { client, utxo_stream: Mutex::default(), url, network, progress };
         if let Err(error) = node.daa_score().await {
             node.close().await;
             return Err(error);
         }
         Ok(node)
     }
-}
 
-impl FeeRateFlag {
-    pub async fn or_estimate(&self, node: &Kaspad) -> Result<FeeRate> {
-        match self.fee_rate {
-            Some(rate) => Ok(FeeRate::new(rate)),
-            None => node.fee_rate().await,
-        }
-    }
-}
-
-impl Kaspad {
-    /// The DAA score of the virtual block. Fails as [`NodeFlags::connect`] does.
+    /// The DAA score of the virtual block. It fails unless the Kaspa node is on this network, has a UTXO index, is synced
+    /// and receives blocks.
     pub async fn daa_score(&self) -> Result<u64> {
         let Self { url, network, .. } = self;
         let info = self.call("read the server's state", self.client.get_server_info()).await?;
@@ -121,6 +109,7 @@ impl Kaspad {
         );
         ensure!(info.has_utxo_index, "the Kaspa node at {url} has no UTXO index: start it with --utxoindex");
         ensure!(info.is_synced, "the Kaspa node at {url} is not synced: wait for it, or use another one");
+        self.progress.note(info.virtual_daa_score).map_err(|lag| anyhow!("the Kaspa node at {url} {lag}"))?;
         Ok(info.virtual_daa_score)
     }
 
@@ -251,10 +240,6 @@ impl Submitted {
             Self::Rejected(reason) => Some(reason),
         }
     }
-}
-
-fn grpc_url(text: &str) -> Result<String, String> {
-    text.starts_with("grpc://").then(|| text.to_owned()).ok_or_else(|| "expected grpc://HOST:PORT".to_owned())
 }
 
 fn outcome<T>(response: Result<T>) -> Result<Submitted> {

@@ -84,7 +84,7 @@ pub struct Init {
     /// A member entry that `igra join` printed; repeat for each member
     #[arg(long, value_name = "FILE", conflicts_with = "members")]
     entry: Vec<PathBuf>,
-    /// The members' Kaspa node; repeat for more. With several, each signer prefers the healthiest
+    /// The members' Kaspa node; repeat for more. A signer uses the next one when a node fails or stalls
     #[arg(long, value_name = "GRPC://HOST:PORT", required_unless_present = "succeeds")]
     node: Vec<String>,
     /// The directory for the key backups

@@ -39,7 +39,7 @@ impl Sigterm {
     }
 }
 
-/// Lets the job work with a Kaspa node. Whenever that fails, it tells the job the cause, and connects again.
+/// Lets the job work with a Kaspa node. Whenever that fails, it tells the job the cause, and connects to the next node.
 pub async fn keep_connected<J>(
     kaspad: &NodeFlags,
     network: Network,
@@ -47,8 +47,9 @@ pub async fn keep_connected<J>(
     mut work: impl AsyncFnMut(&mut J, &Kaspad) -> Result<Infallible>,
     failed: impl Fn(&mut J, String),
 ) -> Infallible {
+    let mut nodes = kaspad.on(network);
     loop {
-        let error = match kaspad.connect(network).await {
+        let error = match nodes.connect().await {
             Ok(node) => {
                 let Err(error) = work(job, &node).await;
                 node.close().await;

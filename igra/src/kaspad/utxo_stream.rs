@@ -13,7 +13,7 @@ use hyper::{
     body::Frame,
     header::{CONTENT_TYPE, TE},
 };
-use igra_tx::{Coin, kaspa};
+use igra_tx::{Coin, kaspa, node::with_advice};
 use kaspa_consensus_core::tx::UtxoEntry;
 use kaspa_grpc_core::protowire::{
     GetUtxosByAddressesRequestMessage, KaspadRequest, RpcError, RpcUtxosByAddressesEntry,
@@ -68,8 +68,11 @@ impl UtxoStream {
             .header(TE, "trailers")
             .body(Body::new(StreamBody::new(outgoing)))?;
         let channel = Channel::builder(url.parse::<Uri>()?).tcp_keepalive(Some(KEEP_ALIVE)).connect().await?;
-        let body = channel.oneshot(request).await?.into_body();
-        Ok(Self { requests, responses: Responses::of(body) })
+        let response = channel.oneshot(request).await?;
+        if let Some(status) = tonic::Status::from_header_map(response.headers()) {
+            bail!(with_advice(status.message().to_owned()));
+        }
+        Ok(Self { requests, responses: Responses::of(response.into_body()) })
     }
 
     /// Passes each UTXO at these addresses to the function.

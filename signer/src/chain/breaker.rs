@@ -92,6 +92,11 @@ impl Breaker {
         }
     }
 
+    /// Whether it is open, and the time for the trial has not come.
+    pub(super) fn is_pausing(&self) -> bool {
+        self.state() == BreakerState::Open && !self.machine.is_call_permitted()
+    }
+
     /// Lets a call through, or not.
     pub fn admit(&self) -> Option<Permit<'_>> {
         let mut phase = self.phase();

@@ -207,6 +207,7 @@ impl Coins {
                 self.last.take().map(|_| vec![Input::NodeDown])
             }
             Ok(Err(error)) => {
+                line.pass_turn();
                 self.fail(Failure { error: error.to_string(), at, pause: took });
                 None
             }

@@ -50,7 +50,7 @@ pub enum NodeError {
         /// The field that is missing.
         field: &'static str,
     },
-    /// No node is configured, or the node is on another network, has no UTXO index, or is behind. The value says which.
+    /// No node is configured, or the node is on another network or has no UTXO index. The value says which.
     #[error("Kaspa node is not ready: {0}")]
     NotReady(&'static str),
     /// The date of this member's key is so far ahead that the signer does not read the chain yet.
@@ -69,6 +69,16 @@ pub enum NodeError {
         /// The limit.
         most: usize,
     },
+    /// The node responds, but it stands still, or it is behind what the signer knows.
+    #[error("Kaspa node {endpoint} {how}")]
+    #[strum(serialize = "not_ready")]
+    #[non_exhaustive]
+    Lagging {
+        /// The URL of the node.
+        endpoint: String,
+        /// Which of the two it is, and what helps.
+        how: String,
+    },
 }
 
 impl NodeError {
@@ -86,6 +96,7 @@ impl NodeError {
             Self::Rejected
             | Self::Unreachable { .. }
             | Self::NotReady(_)
+            | Self::Lagging { .. }
             | Self::KeyFromFuture { .. }
             | Self::TooManyUtxos { .. } => None,
         }
@@ -98,6 +109,7 @@ impl NodeError {
             | Self::Unreachable { .. }
             | Self::Silent { .. }
             | Self::NotReady(_)
+            | Self::Lagging { .. }
             | Self::KeyFromFuture { .. } => true,
             Self::Refused { refusal, .. } => {
                 matches!(refusal, Refusal::Starting | Refusal::Connection | Refusal::Full)
@@ -113,6 +125,7 @@ impl NodeError {
             Self::Refused { refusal, .. } => *refusal != Refusal::Connection,
             Self::Incomplete { .. }
             | Self::NotReady(_)
+            | Self::Lagging { .. }
             | Self::KeyFromFuture { .. }
             | Self::TooManyUtxos { .. } => true,
         }

@@ -1,12 +1,10 @@
 //! Tells a node that has not reached the cursor yet from one that will never know it. Both say that the block is
 //! unknown.
 
+use igra_tx::node::OTHER_CHAIN;
+
 /// A node that is so far past a block has heard of it, if it ever will. In DAA score: a minute of the main network.
 const WELL_PAST: u64 = 600;
-
-/// A node counts as synced for eleven minutes after its last block. If a synced one lacks an hour, it has another
-/// chain, for example that of a test network that began anew. In DAA score.
-const OTHER_CHAIN: u64 = 36_000;
 
 /// The DAA scores between which a node knows the chain.
 #[derive(Clone, Copy)]

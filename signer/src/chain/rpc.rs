@@ -1,5 +1,5 @@
-//! Calls Kaspa nodes: the healthiest endpoint first, with a time limit for each call, and a fresh client after each
-//! failure. The caller tries again: see `watch`.
+//! Calls Kaspa nodes, with a time limit for each call, and a fresh client after each failure. One endpoint has the turn.
+//! `watch` tries again, and passes the turn on.
 //!
 //! An endpoint has a connection for each purpose, with a breaker of its own. So the chain is still followed while a
 //! submission is never answered, or while a large wallet takes long to read.
@@ -7,12 +7,13 @@
 use std::{
     sync::{
         Arc, Mutex,
-        atomic::{AtomicBool, AtomicU32, AtomicU64, AtomicUsize, Ordering},
+        atomic::{AtomicBool, AtomicU64, AtomicUsize, Ordering},
     },
     time::{Duration, Instant},
 };
 
 use igra_api::Usage;
+use igra_tx::node::with_advice;
 use kaspa_addresses::Address;
 use kaspa_grpc_client::GrpcClient;
 use kaspa_rpc_core::{RpcResult, notify::mode::NotificationMode};
@@ -43,8 +44,8 @@ const MOST_UTXOS: usize = 4_000_000;
 #[derive(Clone)]
 pub struct Node {
     endpoints: Arc<Vec<Arc<Endpoint>>>,
-    /// Counts up; see [`Endpoint::unfit_since`].
-    clock: Arc<AtomicU64>,
+    /// The position of the endpoint that is asked first.
+    turn: Arc<AtomicUsize>,
     /// How long the last call over the chain's connection took.
     latency_ms: Arc<AtomicU64>,
     most_utxos: Arc<AtomicUsize>,
@@ -63,12 +64,11 @@ pub(super) struct Line {
 }
 
 struct Endpoint {
+    /// In the configured list.
+    position: usize,
     url: String,
     /// In the order of [`Purpose`].
     connections: [Connection; Purpose::ALL.len()],
-    /// 0 while the node can be used. Otherwise the count at which it was found on another network, unsynced or behind,
-    /// so that the one checked longest ago comes first.
-    unfit_since: AtomicU64,
     /// A policy of the owners does not name the node.
     is_forbidden: AtomicBool,
     /// How long its quickest response took, in microseconds.
@@ -80,26 +80,23 @@ struct Connection {
     client: Mutex<Option<GrpcClient>>,
     /// Empty during a call, so that a call which is given up closes the stream.
     utxos: Mutex<Option<UtxoStream>>,
-    /// Calls in a row without an answer.
-    failures: AtomicU32,
     timeouts: Timeouts,
 }
 
 impl Node {
     /// Nodes at these URLs (`grpc://host:port`). It does not connect yet.
     pub fn new(urls: &[String], breaker: BreakerSettings, metrics: ChainMetrics) -> Self {
-        let endpoint = |url: &String| {
+        let endpoint = |(position, url): (usize, &String)| {
             let connection = |purpose: Purpose| Connection {
                 breaker: Breaker::new(breaker, url, purpose.as_str()),
                 client: Mutex::default(),
                 utxos: Mutex::default(),
-                failures: AtomicU32::new(0),
                 timeouts: Timeouts::default(),
             };
             Arc::new(Endpoint {
+                position,
                 url: url.clone(),
                 connections: Purpose::ALL.map(connection),
-                unfit_since: AtomicU64::new(0),
                 is_forbidden: AtomicBool::new(false),
                 round_trip_us: AtomicU64::new(u64::MAX),
             })
@@ -108,8 +105,8 @@ impl Node {
             metrics.breaker(url, purpose, super::BreakerState::Closed);
         }
         Self {
-            endpoints: Arc::new(urls.iter().map(endpoint).collect()),
-            clock: Arc::new(AtomicU64::new(1)),
+            endpoints: Arc::new(urls.iter().enumerate().map(endpoint).collect()),
+            turn: Arc::default(),
             latency_ms: Arc::default(),
             most_utxos: Arc::new(AtomicUsize::new(MOST_UTXOS)),
             may_postpone_utxos: Arc::default(),
@@ -140,11 +137,14 @@ impl Node {
         *self.utxo_usage.borrow()
     }
 
-    /// The endpoints, the healthiest first.
+    /// The endpoints, beginning with the one that has the turn. Those that may not be called now come last.
     pub(super) fn lines(&self, purpose: Purpose) -> Vec<Line> {
-        let mut endpoints: Vec<&Arc<Endpoint>> = self.endpoints.iter().collect();
-        endpoints
-            .sort_by_key(|endpoint| (endpoint.is_forbidden.load(Ordering::Relaxed), endpoint.rank(purpose)));
+        let (before, from) = self.endpoints.split_at(self.turn.load(Ordering::Relaxed));
+        let mut endpoints: Vec<&Arc<Endpoint>> = from.iter().chain(before).collect();
+        endpoints.sort_by_cached_key(|endpoint| {
+            let is_pausing = [purpose, Purpose::Chain].map(|it| endpoint.connection(it).breaker.is_pausing());
+            (endpoint.is_forbidden.load(Ordering::Relaxed), is_pausing.contains(&true))
+        });
         let line =
             |endpoint: &Arc<Endpoint>| Line { node: self.clone(), endpoint: endpoint.clone(), purpose };
         endpoints.into_iter().map(line).collect()
@@ -179,6 +179,21 @@ impl Line {
         Self { purpose, ..self.clone() }
     }
 
+    /// Makes this endpoint the first one for every purpose.
+    pub(super) fn take_turn(&self) {
+        self.node.turn.store(self.endpoint.position, Ordering::Relaxed);
+    }
+
+    /// Makes the endpoint after this one the first.
+    pub(super) fn pass_turn(&self) {
+        self.node.turn.store(self.endpoint.position + 1, Ordering::Relaxed);
+    }
+
+    /// Opens the connection, unless it is open.
+    pub(super) async fn connect(&self) -> Result<(), NodeError> {
+        self.connection().client(self.endpoint(), "connect", CONNECTING).await.map(drop)
+    }
+
     /// Makes one call through the breaker, within `limit`. A read gets longer if the node was too slow for it before.
     pub(super) async fn ask<T, F>(
         &self,
@@ -189,10 +204,27 @@ impl Line {
     where
         F: Future<Output = RpcResult<T>>,
     {
+        let with_client = |limit: Duration| async move {
+            // Connecting takes several round trips, so it has the same time again.
+            let client = self.connection().client(self.endpoint(), method, limit.min(CONNECTING)).await?;
+            within(self.endpoint(), method, limit, call(client)).await
+        };
+        self.through_breaker(method, limit, with_client).await
+    }
+
+    async fn through_breaker<T, F>(
+        &self,
+        method: &'static str,
+        limit: Duration,
+        call: impl FnOnce(Duration) -> F,
+    ) -> Result<T, NodeError>
+    where
+        F: Future<Output = Result<T, NodeError>>,
+    {
         if self.endpoint.is_forbidden.load(Ordering::Relaxed) {
             return Err(NodeError::NotReady("the owners' policy does not list it"));
         }
-        let connection = self.endpoint.connection(self.purpose);
+        let connection = self.connection();
         let Some(permit) = connection.breaker.admit() else {
             self.node.metrics.rejected(method);
             return Err(NodeError::Rejected);
@@ -203,17 +235,13 @@ impl Line {
             Purpose::Submissions => limit,
         };
         let start = Instant::now();
-        let result = connection.within(&self.endpoint.url, method, limit, call).await;
+        let result = call(limit).await;
         match &result {
             Err(error) if !error.is_answer() => {
                 permit.failed();
-                connection.failures.fetch_add(1, Ordering::Relaxed);
                 connection.give_up_client();
             }
-            Ok(_) | Err(_) => {
-                permit.answered();
-                connection.failures.store(0, Ordering::Relaxed);
-            }
+            Ok(_) | Err(_) => permit.answered(),
         }
         let took = start.elapsed();
         match &result {
@@ -248,16 +276,17 @@ impl Line {
         addresses: &[Address],
         most: usize,
     ) -> Result<Vec<Bytes>, NodeError> {
-        let connection = self.endpoint.connection(self.purpose);
+        let connection = self.connection();
         let round_trip = Duration::from_micros(self.endpoint.round_trip_us.load(Ordering::Relaxed));
         let accepted = Accepted::new(most, round_trip);
-        let call = move |_: GrpcClient| async move {
+        let call = |limit: Duration| async move {
             let mut stream = connection.utxo_slot().take();
-            let entries = utxo_stream::request(&mut stream, self.endpoint(), addresses, accepted).await;
+            let request = utxo_stream::request(&mut stream, self.endpoint(), addresses, accepted);
+            let entries = within(self.endpoint(), method, limit, request).await;
             *connection.utxo_slot() = stream;
             entries
         };
-        let entries = self.ask(method, limit, call).await?;
+        let entries = self.through_breaker(method, limit, call).await?;
         // The signer's capacity is that of its wallet.
         if self.purpose != Purpose::Reserve {
             let found = entries.as_ref().map_or(most.saturating_add(1), Vec::len);
@@ -267,10 +296,8 @@ impl Line {
         entries.ok_or(NodeError::TooManyUtxos { most })
     }
 
-    /// Notes whether the node can be used, for the next choice.
-    pub(super) fn fits(&self, fits: bool) {
-        let since = if fits { 0 } else { self.node.clock.fetch_add(1, Ordering::Relaxed) };
-        self.endpoint.unfit_since.store(since, Ordering::Relaxed);
+    fn connection(&self) -> &Connection {
+        self.endpoint.connection(self.purpose)
     }
 }
 
@@ -278,46 +305,25 @@ impl Endpoint {
     fn connection(&self, purpose: Purpose) -> &Connection {
         &self.connections[purpose as usize]
     }
-
-    /// The chain's connection is used several times a second, so it notices first that a node is down.
-    fn rank(&self, purpose: Purpose) -> impl Ord + use<> {
-        let (own, chain) = (self.connection(purpose), self.connection(Purpose::Chain));
-        let state = own.breaker.state().max(chain.breaker.state());
-        let failures = [own, chain].map(|connection| connection.failures.load(Ordering::Relaxed));
-        (state, self.unfit_since.load(Ordering::Relaxed), failures.into_iter().max())
-    }
 }
 
 impl Connection {
-    async fn within<T, F>(
+    async fn client(
         &self,
         url: &str,
         method: &'static str,
         limit: Duration,
-        call: impl FnOnce(GrpcClient) -> F,
-    ) -> Result<T, NodeError>
-    where
-        F: Future<Output = RpcResult<T>>,
-    {
-        let refused = |text: String| NodeError::Refused { method, refusal: Refusal::of_text(&text), text };
-        let silent = |limit| NodeError::Silent { endpoint: url.to_owned(), method, limit };
-        // Connecting takes several round trips, so it has the same time again.
-        let connecting = limit.min(CONNECTING);
-        let client = timeout(connecting, self.client(url)).await.map_err(|_| silent(connecting))??;
-        timeout(limit, call(client))
-            .await
-            .map_err(|_| silent(limit))?
-            .map_err(|error| refused(error.to_string()))
-    }
-
-    async fn client(&self, url: &str) -> Result<GrpcClient, NodeError> {
+    ) -> Result<GrpcClient, NodeError> {
         let kept = self.slot().clone();
         if let Some(client) = kept.filter(GrpcClient::is_connected) {
             return Ok(client);
         }
         self.give_up_client();
         let unreachable = |text| NodeError::Unreachable { endpoint: url.to_owned(), text };
-        let client = connect(url).await.map_err(|error| unreachable(error.to_string()))?;
+        let client = timeout(limit, connect(url))
+            .await
+            .map_err(|_| NodeError::Silent { endpoint: url.to_owned(), method, limit })?
+            .map_err(|error| unreachable(with_advice(error.to_string())))?;
         let mut slot = self.slot();
         // Another call may have connected meanwhile. Closing its client would leave that call without a response.
         if let Some(first) = slot.clone() {
@@ -343,6 +349,23 @@ impl Connection {
     fn slot(&self) -> std::sync::MutexGuard<'_, Option<GrpcClient>> {
         self.client.lock().expect("nobody panics while holding the client's place")
     }
+}
+
+async fn within<T>(
+    url: &str,
+    method: &'static str,
+    limit: Duration,
+    call: impl Future<Output = RpcResult<T>>,
+) -> Result<T, NodeError> {
+    let refused = |text: String| NodeError::Refused {
+        method,
+        refusal: Refusal::of_text(&text),
+        text: with_advice(text),
+    };
+    timeout(limit, call)
+        .await
+        .map_err(|_| NodeError::Silent { endpoint: url.to_owned(), method, limit })?
+        .map_err(|error| refused(error.to_string()))
 }
 
 async fn connect(url: &str) -> Result<GrpcClient, kaspa_grpc_client::error::Error> {

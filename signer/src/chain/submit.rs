@@ -66,7 +66,7 @@ impl Submitter {
         Self { node }
     }
 
-    /// Submits the transaction to the healthiest node that can be reached. The same bytes have the same id, so doing it
+    /// Submits the transaction to the first node that can be reached. The same bytes have the same id, so doing it
     /// again does no harm. Whatever the node answers, only the chain proves acceptance.
     pub async fn submit(&self, submission: &Submission) -> SubmitOutcome {
         let Some(transaction) = submission.transaction() else {

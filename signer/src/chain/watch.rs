@@ -3,13 +3,19 @@
 //! proposers to choose from.
 //!
 //! A round never waits for an answer without a new block, because blocks may come faster than answers.
+//!
+//! An endpoint keeps the turn while its rounds succeed. A round that fails, stands still or goes backwards passes the
+//! turn to the next one.
 
 use std::time::{Duration, Instant};
 
 use backoff::{ExponentialBackoff, ExponentialBackoffBuilder, backoff::Backoff};
 use igra_core::{BlockId, ChainUpdate, Input, UnixSeconds};
 use igra_group::{Group, Network};
-use igra_tx::kaspa;
+use igra_tx::{
+    kaspa,
+    node::{Lag, Progress},
+};
 use kaspa_consensus_core::Hash;
 use kaspa_grpc_client::GrpcClient;
 use kaspa_rpc_core::{GetBlockDagInfoResponse, api::rpc::RpcApi};
@@ -74,8 +80,12 @@ pub(super) struct Watch {
     /// The cursor, as a node showed it.
     place: Option<Place>,
     clock: ClockCheck,
-    /// The last timeout, until a page is read again. A slow node still says at once that it is synced.
-    timed_out: Option<NodeError>,
+    /// The endpoint of the last round that succeeded.
+    in_use: String,
+    progress: Progress,
+    started: Instant,
+    /// The last timeout or lag, until a round succeeds. A slow or stalled node still says at once that it is synced.
+    lasting_error: Option<NodeError>,
 }
 
 /// When the next round begins.
@@ -126,7 +136,10 @@ impl Watch {
             skipped: None,
             place: None,
             clock: ClockCheck::default(),
-            timed_out: None,
+            in_use: String::new(),
+            progress: Progress::default(),
+            started: Instant::now(),
+            lasting_error: None,
         }
     }
 
@@ -136,7 +149,7 @@ impl Watch {
         // Why the last round failed, if it did.
         let mut down: Option<NodeError> = None;
         loop {
-            let pause = match self.round().await {
+            let pause = match self.take_turn().await {
                 Ok(next) => {
                     down = None;
                     patience.reset();
@@ -159,7 +172,8 @@ impl Watch {
                     // An open breaker is no cause, so the status keeps the failure that opened it.
                     let error = down.take().filter(|_| error == NodeError::Rejected).unwrap_or(error);
                     down = Some(error.clone());
-                    self.timed_out = matches!(error, NodeError::Silent { .. }).then(|| error.clone());
+                    let lasts = matches!(error, NodeError::Silent { .. } | NodeError::Lagging { .. });
+                    self.lasting_error = lasts.then(|| error.clone());
                     self.pause_after(&error, &mut patience)
                 }
             };
@@ -185,13 +199,16 @@ impl Watch {
         })
     }
 
-    async fn round(&mut self) -> Result<Next, Stop> {
-        let node = self.node.clone();
-        let Some(line) = node.lines(Purpose::Chain).into_iter().next() else {
+    async fn take_turn(&mut self) -> Result<Next, Stop> {
+        let Some(line) = self.node.lines(Purpose::Chain).into_iter().next() else {
             return Err(NodeError::NotReady("none is configured").into());
         };
-        let health = server_state(&line, self.network).await?;
-        line.fits(health.is_of_use());
+        line.take_turn();
+        self.round(&line).await.inspect_err(|_| line.pass_turn())
+    }
+
+    async fn round(&mut self, line: &Line) -> Result<Next, Stop> {
+        let health = server_state(line, self.network).await?;
         self.show(&health);
         if !health.network_ok {
             return Err(NodeError::NotReady("it is on another network").into());
@@ -199,12 +216,23 @@ impl Watch {
         if !health.utxo_index {
             return Err(NodeError::NotReady("it runs without --utxoindex").into());
         }
-        self.coins.check_room(&line).await?;
-        let next = self.follow(&line, &health).await?;
-        self.timed_out = None;
+        let now = self.started.elapsed();
+        let progress = if health.synced { self.progress.note(health.virtual_daa, now) } else { Ok(()) };
+        self.coins.check_room(line).await?;
+        let next = self.follow(line, &health).await?;
+        // A node is judged when it has nothing more to tell.
+        match next {
+            Next::Now => {}
+            Next::Later if health.synced => {
+                progress.map_err(|lag| lagging(line, lag))?;
+                self.begin_to_use(line).await?;
+            }
+            Next::Later | Next::WhenSynced => line.pass_turn(),
+        }
+        self.lasting_error = None;
         // The loop is told of coins only when it knows the chain that led to them.
         if matches!(next, Next::Later)
-            && let Some(inputs) = self.coins.next(&line, &health).await
+            && let Some(inputs) = self.coins.next(line, &health).await
         {
             for input in inputs {
                 if let Input::Wallet(wallet) = &input {
@@ -217,13 +245,23 @@ impl Watch {
         Ok(next)
     }
 
+    /// A node may be full by the time of the first payment, so a ready signer has its connection for submissions already.
+    async fn begin_to_use(&mut self, line: &Line) -> Result<(), NodeError> {
+        line.for_purpose(Purpose::Submissions).connect().await?;
+        if self.in_use != line.endpoint() {
+            self.in_use = line.endpoint().to_owned();
+            tracing::info!(endpoint = self.in_use, "using this Kaspa node");
+        }
+        Ok(())
+    }
+
     /// The node is ready only when the loop has been told of the chain and of the coins.
     fn show(&mut self, health: &NodeHealth) {
         self.health.set_read(self.history.as_ref().map(|history| history.read));
         let is_read = self.coins.are_known();
         let coins_error = self.coins.error().map(str::to_owned);
         let (last_block, latency_ms) = (self.place.map(|place| place.made), self.node.latency_ms());
-        let error = self.timed_out.clone();
+        let error = self.lasting_error.clone();
         let mut health = NodeHealth { is_read, error, coins_error, last_block, latency_ms, ..health.clone() };
         if let Some(last_block) = last_block.filter(|_| health.is_ready() && shows_time(self.network)) {
             health.clock_ahead = self.clock.compare(utc_now(), last_block, Instant::now());
@@ -245,11 +283,13 @@ impl Watch {
         };
         self.unknown_since = None;
         let Advance { removed, added, seen, joined, reserve_spends, .. } = advance;
+        // A node that has not reached the cursor removes blocks too. It may even add some, because on a DAG its last
+        // block is often beside the chain. After a real reorganisation, the node passes the cursor within moments.
+        let has_passed_cursor = self.cursor_daa.is_some_and(|cursor| health.virtual_daa > cursor);
+        if !removed.is_empty() && (joined.is_empty() || !has_passed_cursor) {
+            return Err(lagging(line, Lag::Behind));
+        }
         let (Some(last), blocks) = (joined.last().copied(), joined.len()) else {
-            // Only removed blocks mean that the node's last block is before our cursor.
-            if !removed.is_empty() {
-                return Err(behind(line));
-            }
             return Ok(self.caught_up(0));
         };
         if removed.len() >= DEEP_REORGANISATION {
@@ -345,13 +385,12 @@ impl Watch {
     /// The node does not know the cursor. Either it is behind, or it has pruned the block, or the block was never on
     /// its chain. In the last two cases, reading begins anew where the node's memory begins.
     async fn lost_place(&mut self, line: &Line, health: &NodeHealth, error: NodeError) -> Result<Next, Stop> {
-        line.fits(false);
         let info = dag_info(line).await?;
         let mut place = accepted::place_of(line, info.pruning_point_hash).await?;
         let known = Known { from: place.daa_score, to: health.virtual_daa, synced: health.synced };
         if self.cursor_daa.is_some_and(|cursor| known.lags_behind(cursor)) && self.cursor != Some(place.block)
         {
-            return Err(behind(line));
+            return Err(lagging(line, Lag::Behind));
         }
         let since = *self.unknown_since.get_or_insert_with(Instant::now);
         if since.elapsed() < UNKNOWN_FOR || !health.synced {
@@ -428,10 +467,8 @@ fn update_at(place: Place, virtual_daa: u64) -> ChainUpdate {
     }
 }
 
-/// The node has nothing new to tell yet, so another one is asked next.
-fn behind(line: &Line) -> Stop {
-    line.fits(false);
-    NodeError::NotReady("it is behind the chain that this signer already knows").into()
+fn lagging(line: &Line, lag: Lag) -> Stop {
+    NodeError::Lagging { endpoint: line.endpoint().to_owned(), how: lag.to_string() }.into()
 }
 
 async fn dag_info(line: &Line) -> Result<GetBlockDagInfoResponse, NodeError> {

@@ -17,7 +17,7 @@ use serde_json::json;
 use self::race::{Race, Round};
 use super::{describe, file::DescriptorFlag, funds::Funds};
 use crate::{
-    kaspad::{FeeRateFlag, Kaspad, NodeFlags},
+    kaspad::{FeeRateFlag, Kaspad, NodeFlags, Nodes},
     offline::summary::sum,
     reserve::key::Key,
     terminal::{Output, Progress, confirm, in_words},
@@ -54,7 +54,8 @@ impl Lock {
     pub async fn run(self) -> Result<()> {
         let (reserve, key) = (self.descriptor.read()?, Key::read(&self.key)?);
         key.check_refills(&reserve)?;
-        let mut node = self.kaspad.connect(reserve.network()).await?;
+        let mut nodes = self.kaspad.on(reserve.network());
+        let mut node = nodes.connect().await?;
         let before = Funds::read(&node, &reserve).await?;
         before.check_exist(&reserve).context("NOTHING was locked")?;
         eprintln!("Reserve:       {}", reserve.address());
@@ -68,7 +69,7 @@ impl Lock {
         confirm::ask("Lock the reserve?", self.yes)?;
 
         let mut race = Race::new(&reserve, &key, &self.fee_rate);
-        let has_stayed_locked = self.persist(&mut node, &reserve, &mut race).await;
+        let has_stayed_locked = self.persist(&mut nodes, &mut node, &mut race).await;
         let funds = Funds::read(&node, &reserve).await.context(UNFINISHED)?;
         let left = reserve.lock(&funds.reserve, funds.daa_score, FeeRate::default(), &key.public_key())?;
         self.report(&reserve, &funds, &race.accepted(&funds));
@@ -87,7 +88,7 @@ impl Lock {
     }
 
     /// Runs rounds until nothing has been lockable for [`EMPTY_DAA`]. Returns false if the timeout ends first.
-    async fn persist(&self, node: &mut Kaspad, reserve: &Reserve, race: &mut Race<'_>) -> bool {
+    async fn persist(&self, nodes: &mut Nodes, node: &mut Kaspad, race: &mut Race<'_>) -> bool {
         let (progress, began, mut empty_since) = (Progress::new(), Instant::now(), None);
         loop {
             match race.round(node, &progress).await {
@@ -101,7 +102,7 @@ impl Lock {
                 Err(error) => {
                     progress.doing(format!("{}: connecting again", in_words(&error)));
                     empty_since = None;
-                    if let Ok(connected) = self.kaspad.connect(reserve.network()).await {
+                    if let Ok(connected) = nodes.connect().await {
                         mem::replace(node, connected).close().await;
                     }
                 }

@@ -145,6 +145,21 @@ fn a_member_that_reports_why_it_cannot_approve_is_named_before_it_refuses() {
 }
 
 #[test]
+fn a_node_that_lags_is_named_although_it_says_that_it_is_synced() {
+    let (signer, event) = approver(Q2);
+    let mut signer = in_company(signer);
+    let own = signer.coordinator.chain.virtual_daa();
+    let lag = format!("{}'s Kaspa node is 201 blocks behind", name(&signer, 1));
+    for (ahead, is_named) in [(200, false), (201, true)] {
+        signer
+            .hear(0, &Message::Health(Health { node_synced: true, virtual_daa: own + ahead, halted: false }));
+
+        let explanation = explained(&signer, &event);
+        assert_eq!(explanation.text.contains(&lag), is_named, "{explanation}");
+    }
+}
+
+#[test]
 fn a_member_that_refuses_under_another_policy_is_named() {
     let (signer, event, proposal) = approved(Q3);
     let mut signer = in_company(signer);

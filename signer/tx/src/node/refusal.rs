@@ -63,6 +63,14 @@ impl Refusal {
     }
 }
 
+/// The text of an error. If the node has refused a connection because it is full, the text says how to fix that.
+pub fn with_advice(text: String) -> String {
+    match text.contains("has reached full capacity") {
+        true => "it has no free connection: raise its --rpcmaxclients, or use another Kaspa node".to_owned(),
+        false => text,
+    }
+}
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -303,6 +303,22 @@ async fn after_a_move_it_forwards_to_the_old_group_and_does_not_accept_the_new_m
     world.stop().await;
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_stalled_node_is_left_for_the_spare() {
+    let world = World::start(Plan::default()).await;
+    let stalled = world.node.fork().await.unwrap();
+    let nodes = format!("--node {} --node {}", stalled.rpc_url(), world.node.rpc_url());
+    let forward = format!("exec igra deposits forward --accounts 9 --config alpha/config.yaml {nodes}");
+    let forwarder = world.command(&(forward + &world.urls())).spawn().unwrap();
+
+    let utxos = pay(&world, &[(5, DEPOSIT)]).await;
+
+    credited(&world, vec![credit(5, DEPOSIT, utxos[0])]).await;
+    drop(forwarder);
+    stalled.stop().await.unwrap();
+    world.stop().await;
+}
+
 /// A world whose node makes blocks only on request, with this depth for deposits. Nothing becomes final.
 async fn on_request(depth: u64) -> World {
     let mut world = World::prepare(Node::start(NodeOptions::default()).await.unwrap(), Plan::default()).await;

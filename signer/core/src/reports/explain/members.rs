@@ -6,6 +6,9 @@ use crate::{prelude::*, reports::group::MemberView};
 /// When a payment has waited for so long, members that have not answered are named even if no reason is known.
 const PATIENCE_SECONDS: u64 = 60;
 
+/// In DAA score. A node that is no further behind may only have been asked a little earlier than the others.
+const IN_STEP: u64 = 200;
+
 /// The reason why one member does not approve or sign a payment.
 enum Obstacle {
     /// With the text of its halt, if it is known.
@@ -152,6 +155,19 @@ impl Case<'_> {
                 None
             }
         }
+    }
+
+    /// Names the nodes that lag, while the payment waits for the members or for a block. Such a node shows
+    /// other UTXOs and fees than the rest, which would otherwise get the blame.
+    pub(super) fn lagging_nodes(&self) -> Option<String> {
+        use SessionState::{Approved, Assembled, Signed, Submitted, Verified};
+        let lag = |member: &MemberView| {
+            let blocks = member.health.map(|health| health.node_behind).filter(|blocks| *blocks > IN_STEP)?;
+            Some(format!("{}'s Kaspa node is {blocks} blocks behind", member.name))
+        };
+        let lags = Vec::from_iter(self.group.members.iter().filter_map(lag));
+        let waits = [Verified, Approved, Signed, Assembled, Submitted].contains(&self.event.state);
+        (waits && !lags.is_empty()).then(|| list(&lags, "and"))
     }
 
     /// Members whose policy differs from this member's.

@@ -21,7 +21,15 @@ const REPLACE: &str = "`igra pay --replaces ID`, which pays only once";
 impl Explanation {
     /// Explains a payment as a running signer sees it.
     pub fn of(event: &SessionView, group: &GroupView, now: UnixSeconds) -> Self {
-        Case { event, group, now: Some(now) }.explain()
+        let case = Case { event, group, now: Some(now) };
+        let explanation = case.explain();
+        match case.lagging_nodes() {
+            Some(lag) => {
+                let text = format!("{}; note that {lag}.", explanation.text.trim_end_matches('.'));
+                Self { text, ..explanation }
+            }
+            None => explanation,
+        }
     }
 
     /// Explains a payment from the store of a signer that does not answer. The views must come from a coordinator that

@@ -1,0 +1,77 @@
+//! Chooses among the Kaspa nodes of `--node`. Each connection is tried with the node after the last one, so a node is
+//! used until it fails, stands still or goes backwards.
+
+use std::{
+    sync::{Arc, Mutex},
+    time::Instant,
+};
+
+use anyhow::{Result, bail};
+use clap::Args;
+use igra_group::Network;
+use igra_tx::node::{Lag, Progress};
+
+use super::Kaspad;
+use crate::terminal::in_words;
+
+/// Where the Kaspa node is.
+#[derive(Args, Debug)]
+pub struct NodeFlags {
+    /// A Kaspa node that runs with --utxoindex. Repeat it for spare nodes: the next one is used when a node fails or stalls
+    #[arg(long, required = true, value_name = "GRPC://HOST:PORT", value_parser = grpc_url)]
+    node: Vec<String>,
+}
+
+/// The Kaspa nodes of a command that connects more than once.
+pub struct Nodes {
+    /// The first one has the turn.
+    urls: Vec<String>,
+    network: Network,
+    progress: SharedProgress,
+}
+
+/// How far the chain has come, according to all connections of a command.
+#[derive(Clone)]
+pub(super) struct SharedProgress {
+    started: Instant,
+    progress: Arc<Mutex<Progress>>,
+}
+
+impl NodeFlags {
+    pub fn on(&self, network: Network) -> Nodes {
+        let progress = SharedProgress { started: Instant::now(), progress: Arc::default() };
+        Nodes { urls: self.node.clone(), network, progress }
+    }
+
+    /// Connects to the first usable Kaspa node.
+    pub async fn connect(&self, network: Network) -> Result<Kaspad> {
+        self.on(network).connect().await
+    }
+}
+
+impl Nodes {
+    /// Connects to the next Kaspa node for which [`Kaspad::daa_score`] succeeds.
+    pub async fn connect(&mut self) -> Result<Kaspad> {
+        let mut causes = Vec::new();
+        for _ in 0..self.urls.len() {
+            let url = self.urls[0].clone();
+            self.urls.rotate_left(1);
+            match Kaspad::connect(url, self.network, self.progress.clone()).await {
+                Err(error) if self.urls.len() > 1 => causes.push(in_words(&error)),
+                result => return result,
+            }
+        }
+        bail!("none of the Kaspa nodes is usable: {}", causes.join("; "))
+    }
+}
+
+impl SharedProgress {
+    pub(super) fn note(&self, daa_score: u64) -> Result<(), Lag> {
+        let mut progress = self.progress.lock().expect("nobody panics while noting a DAA score");
+        progress.note(daa_score, self.started.elapsed())
+    }
+}
+
+fn grpc_url(text: &str) -> Result<String, String> {
+    text.starts_with("grpc://").then(|| text.to_owned()).ok_or_else(|| "expected grpc://HOST:PORT".to_owned())
+}
