@@ -3,6 +3,7 @@
 mod chart;
 mod dockerfile;
 mod duplicates;
+mod faults;
 mod lanes;
 mod passed;
 mod scripts;

@@ -3,7 +3,7 @@
 use anyhow::Result;
 
 use super::{
-    Bench, chart, dockerfile,
+    Bench, chart, dockerfile, faults,
     lanes::Lane,
     scripts, semver,
     steps::{self, Report},
@@ -79,6 +79,8 @@ pub const ROUNDS: &[(Tier, &[Step])] = &[
                 .with(&[NODE, SCRIPTS]),
             tests("long-tests", "all other long tests, and those with Vault", Sharing::Tests)
                 .with(&[KUBERNETES, NODE, SCRIPTS]),
+            check("faults", "a group on a DAG while signers and nodes fail", faults::check)
+                .after(Build::Programs),
             scenarios("lifecycle", "Vault, the production sample, and the life of a group"),
             scenarios("recovery", "lost groups, and a list of 10 000 payments"),
             scenarios("moves", "moves to a successor, also with a reserve"),

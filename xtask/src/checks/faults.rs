@@ -1,0 +1,68 @@
+//! Runs `igra-devnet faults`, and shows that its checker finds the faults of an earlier signer.
+
+use std::{fs, path::PathBuf, process::Command};
+
+use anyhow::{Result, ensure};
+
+use super::{
+    Bench,
+    steps::{Report, shown_if_failed, whole_output},
+};
+use crate::{
+    places,
+    programs::{Interrupted, command, logged, text_of},
+    released, workspace,
+};
+
+/// A node syncs again, two nodes stall beside good spares, and a node is cut off while its spare is stalled.
+const FAILOVER: &str =
+    "40-90:resync:delta,110-210:stall:alpha,110-210:stall:beta,240-350:stall:gamma,250-265:cut:alpha";
+
+/// A release that breaks one promise in each of these three situations.
+const RELEASE: &str = "1ba75f5d";
+const BROKEN: [&str; 3] = ["settled-stays", "notices-stall", "uses-working-node"];
+
+const SEED: &str = "1";
+
+pub fn check(bench: &Bench) -> Result<Report> {
+    let mut earlier = faults(bench, "faults-earlier", &["--faults", FAILOVER])?;
+    earlier.arg("--signer-bin").arg(earlier_signer(bench)?);
+    shown_if_failed(bench, "faults-earlier", |log| {
+        match logged(&mut earlier, log, "faults-earlier") {
+            Err(error) if error.is::<Interrupted>() => return Err(error),
+            Ok(()) | Err(_) => {}
+        }
+        let missed = BROKEN.into_iter().find(|promise| !text_of(log).contains(&format!("\"{promise}\"")));
+        ensure!(missed.is_none(), "the checker did not find {missed:?} with the signer of {RELEASE}");
+        Ok(())
+    })?;
+    for (name, arguments) in
+        [("faults-failover", ["--faults", FAILOVER]), ("faults-random", ["--seed", SEED])]
+    {
+        whole_output(bench, name, &mut faults(bench, name, &arguments)?)?;
+    }
+    Ok(Report::Passed)
+}
+
+/// The signers' logs and databases stay beside the run's log.
+fn faults(bench: &Bench, name: &str, arguments: &[&str]) -> Result<Command> {
+    let folder = bench.places.logs()?.join(name);
+    places::remove(&folder)?;
+    let mut faults = command(workspace::built(bench.places, "igra-devnet")?, &["faults"]);
+    faults.args(arguments).arg("--folder").arg(folder);
+    Ok(faults)
+}
+
+fn earlier_signer(bench: &Bench) -> Result<PathBuf> {
+    let (places, scratch) = (bench.places, bench.places.own_scratch("faults")?);
+    let (sources, signer) =
+        (released::sources(places, RELEASE, scratch.clone())?, scratch.join("igra-signer"));
+    let build = |of| {
+        let mut cargo = workspace::cargo(of, &["build", "--workspace", "--bin", "igra-signer"]);
+        shown_if_failed(bench, "faults-build", |log| workspace::counted(&mut cargo, log, "igra-signer"))
+    };
+    let copied = build(&sources).and_then(|_| Ok(fs::copy(places.built("igra-signer"), &signer)?));
+    // This puts the present signer back into the folder of the build.
+    build(places)?;
+    copied.map(|_| signer)
+}
