@@ -34,7 +34,9 @@ pub fn rocksdb(bench: &Bench) -> Result<Report> {
     shown_if_failed(bench, "rocksdb", |log| build(bench, &store, "sources", IMAGE, &volumes, log))?;
     let container = output(&mut store.buildah(&["from", "--pull-never", IMAGE]))?;
     let mut cargo = store.buildah(&["run", "--isolation", "chroot"]);
-    cargo.args(&volumes).args([container.trim(), "cargo", "build", "--release", "--locked"]);
+    // buildah does not look for a program on the image's PATH, and a shell does.
+    cargo.args(&volumes).args([container.trim(), "sh", "-c", r#"exec cargo "$@""#, "cargo"]);
+    cargo.args(["build", "--release", "--locked"]);
     cargo.args(["--package=librocksdb-sys", "--message-format=json-render-diagnostics"]);
     shown_if_failed(bench, "rocksdb", |log| {
         logged(&mut cargo, log, "g++ compiles RocksDB")?;
