@@ -177,7 +177,7 @@ impl<R: Rules> Coordinator<R> {
             transaction: Some(tombstone.transaction),
             fee: kept.or_else(|| self.facts().fee_of(event, &tombstone.transaction)),
             accepted_daa: Some(tombstone.daa_score),
-            depth: Some(self.chain.tip_daa.saturating_sub(tombstone.daa_score)),
+            depth: Some(self.chain.highest_daa().saturating_sub(tombstone.daa_score)),
             maybe_paid_by: None,
             missing_coins: Vec::new(),
             ..self.blank(event)

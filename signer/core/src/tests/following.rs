@@ -1,6 +1,7 @@
 //! Tests of a signed transaction on its way to final, and back after a reorganisation.
 
 use super::*;
+use crate::StoreWarnings;
 
 #[test]
 fn the_proposer_submits_at_once_and_others_by_their_rank() {
@@ -53,6 +54,17 @@ fn a_transaction_is_accepted_then_settled_then_final_and_its_tombstone_stays() {
     assert_eq!(signer.take(Input::Event(event)).ignored(), Some(Ignored::FinalEvent));
     let other = proposal_from(&signer, &self::event(1), 20);
     assert_eq!(signer.hear(0, &propose(0, &other)).ignored(), Some(Ignored::FinalEvent));
+}
+
+#[test]
+fn a_settled_payment_stays_settled_after_a_restart_without_a_node() {
+    let (mut signer, event, proposal) = assembled();
+    signer.accept(1, 200, 201, &[&proposal]);
+    signer.take(Input::Chain(ChainUpdate { cursor_daa: 215, ..tip_at(216) }));
+
+    signer.restart_alone(StoreWarnings::default());
+
+    assert_eq!(state(&signer, &event), SessionState::Settled);
 }
 
 #[test]

@@ -240,9 +240,9 @@ impl Chain {
         self.unseen.iter().filter_map(|(_, id)| self.accepted.get(id)).flat_map(events_of)
     }
 
-    /// How deep an accepted transaction lies.
+    /// How deep an accepted transaction lies. A restart does not take that back, even if the node is down.
     pub(crate) fn depth(&self, record: &ChainRecord) -> u64 {
-        self.tip_daa.saturating_sub(record.daa_score)
+        self.highest_daa().saturating_sub(record.daa_score)
     }
 
     pub(crate) fn lose_node(&mut self) {
