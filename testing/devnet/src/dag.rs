@@ -17,6 +17,7 @@ use tokio::{
 use crate::{
     Flow, Link, Node, NodeOptions,
     miner::{Filling, give, make_block, simnet_address},
+    reorg::raw,
     up::fresh_address,
 };
 
@@ -34,7 +35,7 @@ pub(crate) struct Dag {
     pub hub: Node,
     pub peers: Vec<Peer>,
     /// The nodes that the miners use, besides the hub.
-    mining: watch::Sender<Vec<Arc<Node>>>,
+    mining: watch::Sender<Vec<Miner>>,
     /// One task.
     miners: JoinSet<()>,
 }
@@ -45,8 +46,13 @@ pub(crate) struct Peer {
     /// The link through which programs call the node.
     pub rpc: Link,
     /// The link through which the node exchanges blocks and transactions with the hub.
-    pub p2p: Link,
+    pub p2p: Arc<Link>,
+    /// At most one task, which ends a fault of that link.
+    healing: JoinSet<()>,
 }
+
+/// A node, and its link to the hub.
+type Miner = (Arc<Node>, Arc<Link>);
 
 impl Dag {
     /// Starts the hub and so many other nodes, and begins to mine.
@@ -59,7 +65,7 @@ impl Dag {
             let rpc = Link::to(node.options().rpc.context("a started node has an address")?).await?;
             let p2p = Link::to(dag.hub.options().p2p.context("a started node has an address")?).await?;
             node.connect_to(p2p.address()).await?;
-            dag.peers.push(Peer { node, rpc, p2p });
+            dag.peers.push(Peer { node, rpc, p2p: Arc::new(p2p), healing: JoinSet::new() });
         }
         dag.tell_miners();
         let (hub, reward_to) = (Arc::new(dag.hub.handle()), simnet_address(&fresh_address())?);
@@ -67,28 +73,43 @@ impl Dag {
         Ok(dag)
     }
 
-    /// Changes the flow between a node and the hub.
-    pub(crate) async fn set_p2p(&self, peer: usize, flow: Flow) -> anyhow::Result<()> {
-        let Peer { node, p2p, .. } = &self.peers[peer];
+    /// Changes the flow between a node and the hub, until [`Dag::heal`].
+    pub(crate) async fn disturb(&mut self, peer: usize, flow: Flow) -> anyhow::Result<()> {
+        let Peer { node, p2p, healing, .. } = &mut self.peers[peer];
+        healing.shutdown().await;
         p2p.set(flow);
-        self.tell_miners();
-        // By itself, a node redials a lost peer only after minutes.
         node.dial(p2p.address()).await
     }
 
-    /// Replaces a node by one without blocks, which fetches the chain from the hub.
+    /// Lets a node catch up, and then opens its link to the hub.
+    pub(crate) fn heal(&mut self, peer: usize) {
+        let Peer { node, p2p, healing, .. } = &mut self.peers[peer];
+        let (node, p2p, hub) = (node.handle(), p2p.clone(), self.hub.handle());
+        healing.spawn(async move {
+            while let Err(error) = catch_up(&node, &p2p, &hub).await {
+                tracing::warn!(error = %format!("{error:#}"), "a node could not catch up");
+                sleep(Duration::from_secs(1)).await;
+            }
+        });
+    }
+
+    /// Replaces a node by one without blocks or peers.
     pub(crate) async fn empty(&mut self, peer: usize) -> anyhow::Result<()> {
-        let Peer { node, rpc, p2p } = self.peers.remove(peer);
-        let options = NodeOptions { folder: None, ..node.stop().await? };
-        let node = Node::start_empty(options).await?;
-        node.dial(p2p.address()).await?;
-        self.peers.insert(peer, Peer { node, rpc, p2p });
+        let mut old = self.peers.remove(peer);
+        old.healing.shutdown().await;
+        old.p2p.set(Flow::Cut);
+        let options = NodeOptions { folder: None, ..old.node.stop().await? };
+        self.peers.insert(peer, Peer { node: Node::start_empty(options).await?, ..old });
         self.tell_miners();
         Ok(())
     }
 
     pub(crate) async fn stop(mut self) -> anyhow::Result<()> {
         self.miners.shutdown().await;
+        for peer in &mut self.peers {
+            peer.healing.shutdown().await;
+            peer.p2p.set(Flow::Cut);
+        }
         for peer in self.peers {
             peer.node.stop().await?;
         }
@@ -96,13 +117,36 @@ impl Dag {
     }
 
     fn tell_miners(&self) {
-        let connected = self.peers.iter().filter(|peer| peer.p2p.flow() == Flow::OPEN);
-        self.mining.send_replace(connected.map(|peer| Arc::new(peer.node.handle())).collect());
+        let miners = self.peers.iter().map(|peer| (Arc::new(peer.node.handle()), peer.p2p.clone()));
+        self.mining.send_replace(miners.collect());
     }
 }
 
+/// Hands a node the blocks that it lacks. By itself it would fetch them backwards, in quadratic time, and an unoptimised
+/// one never gets there.
+async fn catch_up(node: &Node, p2p: &Link, hub: &Node) -> anyhow::Result<()> {
+    p2p.set(Flow::Cut);
+    let (own, hubs) = (node.rpc().await?, hub.rpc().await?);
+    while node.daa_score().await? + IN_STEP / 2 < hub.daa_score().await? {
+        let mut shared = own.get_sink().await?.sink;
+        while hubs.get_block(shared, false).await.is_err() {
+            let data = own.get_block(shared, false).await?.verbose_data;
+            shared = data.context("the node shows no parent")?.selected_parent_hash;
+        }
+        let mut blocks = hubs.get_blocks(Some(shared), true, true).await?.blocks.split_off(1);
+        // Parents have less work than their children.
+        blocks.sort_by_key(|block| block.header.blue_work);
+        for block in blocks {
+            give(&*own, raw(block)?).await?;
+        }
+    }
+    p2p.set(Flow::OPEN);
+    // By itself, a node redials a lost peer only after minutes.
+    node.connect_to(p2p.address()).await
+}
+
 /// Finds blocks at random times on random nodes.
-async fn mine(hub: Arc<Node>, others: watch::Receiver<Vec<Arc<Node>>>, reward_to: Address, mut dice: StdRng) {
+async fn mine(hub: Arc<Node>, others: watch::Receiver<Vec<Miner>>, reward_to: Address, mut dice: StdRng) {
     let (mut in_flight, mut due) = (JoinSet::new(), Instant::now());
     loop {
         due = (due + BLOCK_INTERVAL.mul_f64(-(1.0 - dice.r#gen::<f64>()).ln())).max(Instant::now());
@@ -111,7 +155,9 @@ async fn mine(hub: Arc<Node>, others: watch::Receiver<Vec<Arc<Node>>>, reward_to
         if in_flight.len() >= BLOCKS_IN_FLIGHT {
             in_flight.join_next().await;
         }
-        let node = others.borrow().choose(&mut dice).unwrap_or(&hub).clone();
+        let connected =
+            others.borrow().choose(&mut dice).cloned().filter(|(_, link)| link.flow() == Flow::OPEN);
+        let node = connected.map_or_else(|| hub.clone(), |(node, _)| node);
         let (hub, reward_to, delay) = (hub.clone(), reward_to.clone(), MINERS_DELAY.mul_f64(dice.r#gen()));
         in_flight.spawn(async move {
             if let Err(error) = mine_one(&node, &hub, &reward_to, delay).await {

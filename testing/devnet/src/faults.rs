@@ -30,7 +30,7 @@ use self::{
 /// The time between two looks at the group.
 const STEP: Duration = Duration::from_secs(1);
 const PROGRESS_EVERY: Duration = Duration::from_secs(60);
-/// After the last fault, everything must have ended within so many blocks. A lost disk takes twice the depth `final`.
+/// Once all nodes work again, everything must end within so many blocks. A lost disk takes twice the depth `final`.
 const ENDS_WITHIN: u64 = 5 * site::DEPTHS.final_;
 
 /// The flags of `igra-devnet faults`.
@@ -115,7 +115,7 @@ async fn exercise(
             shown = Instant::now();
         }
         let mut has_ended = false;
-        if changes.is_empty() {
+        if changes.is_empty() && !view.node_works.contains(&false) {
             let left = match client.unfinished(&view) {
                 Some(left) => Some((Promise::EndsAfterHealing, left)),
                 None => feeds::difference(site, client).await?.map(|text| (Promise::FeedsEqualChain, text)),

@@ -146,6 +146,6 @@ async fn work_of(rpc: &dyn RpcApi) -> anyhow::Result<BlueWorkType> {
     Ok(rpc.get_block(sink, false).await?.header.blue_work)
 }
 
-fn raw(block: RpcBlock) -> anyhow::Result<RpcRawBlock> {
+pub(crate) fn raw(block: RpcBlock) -> anyhow::Result<RpcRawBlock> {
     Ok(RpcRawBlock::from(&Block::try_from(block)?))
 }

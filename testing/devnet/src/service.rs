@@ -75,6 +75,10 @@ impl Service {
         Ok(())
     }
 
+    pub(crate) fn is_running(&mut self) -> bool {
+        matches!(self.process.try_wait(), Ok(None))
+    }
+
     /// Kills the process if it runs, and starts it again.
     pub async fn restart(&mut self) -> anyhow::Result<()> {
         self.kill().await?;

@@ -20,13 +20,16 @@ const NOTICES_WITHIN: Duration = Duration::from_secs(45);
 /// A circuit breaker pauses for 30 seconds, and a call to the other node may wait as long.
 const RETURNS_WITHIN: Duration = Duration::from_secs(75);
 
+/// A member's node may have a few blocks that the hub has not received yet.
+const AHEAD_OF_HUB: u64 = 30;
+
 /// What a finding contradicts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub(super) enum Promise {
     /// A request is paid at most once, and only if the policy allows it. Nothing else is paid.
     PaidOnce,
-    /// What a member reports as settled, paid or void is so on the chain.
+    /// What a member reports as settled or paid has that depth on the chain. Only a cancelled request becomes void.
     ReportsChain,
     /// A settled payment stays settled, unless the chain undoes it.
     SettledStays,
@@ -36,6 +39,8 @@ pub(super) enum Promise {
     NoticesStall,
     /// A program uses one of its nodes if that works.
     UsesWorkingNode,
+    /// No program ends or halts by itself.
+    KeepsRunning,
     /// After the last fault, all members become ready and all requests end.
     EndsAfterHealing,
     /// The members' feeds equal each other and the chain.
@@ -92,7 +97,7 @@ impl Checker {
         let ready = view.members.iter().flatten().filter(|member| member.is_ready()).count();
         for (number, request) in requests.iter().enumerate() {
             let payment = view.payments.get(&request.amount.0).and_then(|payments| payments.first());
-            self.judge_reports(number, request, payment);
+            self.judge_reports(number, request, payment, view.daa_score);
             if payment.is_none() && !request.is_cancelled && ready >= QUORUM {
                 self.judge_wait("the group", &request.id, view);
             }
@@ -103,21 +108,35 @@ impl Checker {
         }
         for ((name, member), nodes) in MEMBERS.into_iter().zip(&view.members).zip(NODES) {
             self.judge_nodes(name, member.as_ref(), nodes, view);
+            if let Some(health) = member.as_ref().filter(|health| health.is_halted) {
+                self.find(Promise::KeepsRunning, name, format!("is halted: {health}"));
+            }
+        }
+        for name in &view.crashed {
+            self.find(Promise::KeepsRunning, name, "has ended by itself".to_owned());
         }
         self.judge_nodes("the forwarder", view.forwarder.as_ref(), FORWARDERS_NODES, view);
         self.daa_score = view.daa_score;
     }
 
-    fn judge_reports(&mut self, number: usize, request: &Request, payment: Option<&Utxo>) {
+    fn judge_reports(&mut self, number: usize, request: &Request, payment: Option<&Utxo>, daa_score: u64) {
+        let depth = payment.map(|payment| (daa_score + AHEAD_OF_HUB).saturating_sub(payment.daa_score));
         for (member, (name, state)) in MEMBERS.into_iter().zip(request.states).enumerate() {
             let (id, before) = (&request.id, self.settled.get(&(member, number)));
+            let is_true = match state {
+                State::Settled => depth >= Some(DEPTHS.settled),
+                State::Paid => depth >= Some(DEPTHS.final_),
+                State::Void => payment.is_none() && request.is_cancelled,
+                State::Unknown | State::Waiting | State::Accepted => true,
+            };
             match (state, payment) {
+                _ if !is_true => {
+                    let text =
+                        format!("reports {id} as {state:?} at {daa_score}, and the chain has {payment:?}");
+                    self.find(Promise::ReportsChain, name, text);
+                }
                 (State::Settled | State::Paid, Some(payment)) => {
                     self.settled.insert((member, number), payment.clone());
-                }
-                (State::Settled | State::Paid, None) | (State::Void, Some(_)) => {
-                    let text = format!("reports {id} as {state:?}, and the chain has {payment:?}");
-                    self.find(Promise::ReportsChain, name, text);
                 }
                 (_, Some(_)) if before == payment => {
                     let text = format!("took {id} back from Settled to {state:?}, and the chain did not");
@@ -189,7 +208,7 @@ mod tests {
     /// A view in which everything works, and the request has these payments.
     fn view(second: u64, request: &Request, payments: &[&str]) -> View {
         let daa_score = 10 * second;
-        let health = Health { failures: vec![], has_node: true, daa_score: Some(daa_score) };
+        let health = Health { has_node: true, daa_score: Some(daa_score), ..Health::default() };
         let utxo = |transaction: &&str| Utxo {
             transaction: transaction.to_string(),
             index: 0,
@@ -203,8 +222,8 @@ mod tests {
             payments: BTreeMap::from([(request.amount.0, payments.iter().map(utxo).collect())]),
             node_works: [true; MEMBERS.len()],
             members: MEMBERS.map(|_| Some(health.clone())),
-            deposits: vec![],
             forwarder: Some(health),
+            ..View::default()
         }
     }
 
@@ -213,7 +232,7 @@ mod tests {
         let mut checker = Checker::default();
         for (minute, (state, payments)) in steps.iter().enumerate() {
             request.states[0] = *state;
-            checker.judge(&view(60 * minute as u64, &request, payments), std::slice::from_ref(&request));
+            checker.judge(&view(60 * minute as u64 + 10, &request, payments), std::slice::from_ref(&request));
         }
         checker.findings.iter().map(|finding| finding.promise).collect()
     }
@@ -226,8 +245,10 @@ mod tests {
         assert_eq!(broken(plain(), &[(Waiting, &[]), (Settled, &["a"]), (Paid, &["a"])]), []);
         assert_eq!(broken(plain(), &[(Settled, &["a"]), (Waiting, &[]), (Accepted, &["b"])]), []);
         assert_eq!(broken(plain(), &[(Settled, &["a"]), (Waiting, &["a"])]), [SettledStays]);
-        assert_eq!(broken(plain(), &[(Paid, &["a", "b"])]), [PaidOnce]);
-        assert_eq!(broken(Request::new(0, true, true), &[(Paid, &["a"])]), [PaidOnce]);
+        assert_eq!(broken(plain(), &[(Settled, &["a", "b"])]), [PaidOnce]);
+        assert_eq!(broken(plain(), &[(Paid, &["a"])]), [ReportsChain], "it is not deep enough");
+        assert_eq!(broken(plain(), &[(Void, &[])]), [ReportsChain], "nobody has cancelled it");
+        assert_eq!(broken(Request::new(0, true, true), &[(Settled, &["a"])]), [PaidOnce]);
         assert_eq!(broken(plain(), &[(Void, &["a"])]), [ReportsChain]);
         assert_eq!(broken(plain(), &[(Settled, &[])]), [ReportsChain]);
         assert_eq!(broken(plain(), &[(Waiting, &[][..]); 3]), [ReadyPays]);

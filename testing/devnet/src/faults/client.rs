@@ -56,14 +56,16 @@ impl Client {
         }
         let running = view.members.iter().enumerate().filter(|(_, member)| member.is_some());
         let running = Vec::from_iter(running.map(|(at, _)| at));
-        for request in &self.requests {
+        if let Some(&member) = running.iter().choose(&mut self.dice) {
             // The members pass a request on, so one of them is enough.
-            if running.iter().all(|member| request.states[*member] == State::Unknown)
-                && let Some(member) = running.iter().choose(&mut self.dice)
-            {
+            let is_new = |request: &&Request| running.iter().all(|at| request.states[*at] == State::Unknown);
+            // Any request may also come again, above all at a member that has forgotten it.
+            let forgotten = self.requests.iter().filter(|request| request.states[member] == State::Unknown);
+            let repeated = forgotten.choose(&mut self.dice).or(self.requests.iter().choose(&mut self.dice));
+            for request in self.requests.iter().filter(is_new).chain(repeated) {
                 let body = site.fleet.request(&request.id, &site.recipient, request.amount);
                 // The next view shows whether it has arrived.
-                let _ = site.fleet.signers[*member].api.post_event(&body).await;
+                let _ = site.fleet.signers[member].api.post_event(&body).await;
             }
         }
         self.cancel_next(&site.fleet)

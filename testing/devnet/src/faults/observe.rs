@@ -16,7 +16,7 @@ use crate::{ApiClient, Flow, Utxo, deposits};
 #[derive(Default)]
 pub(super) struct View {
     pub time: Duration,
-    /// That of the hub, before the members were asked.
+    /// That of the hub, after the members were asked.
     pub daa_score: u64,
     /// The recipient's UTXOs at the hub, by amount, after the members were asked. Each is one payment.
     pub payments: BTreeMap<u64, Vec<Utxo>>,
@@ -27,6 +27,7 @@ pub(super) struct View {
     /// The customers' UTXOs that are not forwarded yet.
     pub deposits: Vec<Utxo>,
     pub forwarder: Option<Health>,
+    pub crashed: Vec<&'static str>,
 }
 
 /// What a program says about itself.
@@ -35,6 +36,7 @@ pub(super) struct Health {
     /// The messages of the checks that fail.
     pub failures: Vec<String>,
     pub has_node: bool,
+    pub is_halted: bool,
     /// That of the node that it uses. Only signers show it.
     pub daa_score: Option<u64>,
 }
@@ -53,11 +55,12 @@ pub(super) enum State {
     Void,
 }
 
-pub(super) async fn look(site: &Site, requests: &mut [Request], time: Duration) -> anyhow::Result<View> {
-    let mut view = View { time, daa_score: site.dag.hub.daa_score().await?, ..View::default() };
+pub(super) async fn look(site: &mut Site, requests: &mut [Request], time: Duration) -> anyhow::Result<View> {
+    let mut view = View { time, crashed: site.crashed(), ..View::default() };
+    let before = site.dag.hub.daa_score().await?;
     for (works, peer) in view.node_works.iter_mut().zip(&site.dag.peers) {
-        let is_in_step = peer.node.daa_score().await? + DEPTHS.coin / 2 >= view.daa_score;
-        *works = is_in_step && [&peer.rpc, &peer.p2p].iter().all(|link| link.flow() == Flow::OPEN);
+        let is_in_step = peer.node.daa_score().await? + DEPTHS.coin / 2 >= before;
+        *works = is_in_step && [&peer.rpc, &*peer.p2p].iter().all(|link| link.flow() == Flow::OPEN);
     }
     let asking = site.fleet.signers.iter().enumerate().map(|(at, signer)| ask(&signer.api, at, requests));
     for (member, answers) in join_all(asking).await.into_iter().enumerate() {
@@ -65,6 +68,7 @@ pub(super) async fn look(site: &Site, requests: &mut [Request], time: Duration) 
         view.members[member] = Some(health);
         states.into_iter().for_each(|(request, state)| requests[request].states[member] = state);
     }
+    view.daa_score = site.dag.hub.daa_score().await?;
     view.forwarder = forwarder(site).await;
     for account in 0..ACCOUNTS {
         view.deposits.extend(site.dag.hub.utxos(&deposits::address(&site.fleet.group, account)).await?);
@@ -103,6 +107,7 @@ async fn forwarder(site: &Site) -> Option<Health> {
     Some(Health {
         failures: Vec::from_iter((status != 200).then_some(cause)),
         has_node: forwarder.metric(r#"trouble{kind="node"}"#).await? == 0.0,
+        is_halted: false,
         daa_score: None,
     })
 }
@@ -119,6 +124,7 @@ impl Health {
         Some(Self {
             failures: failed.map(|check| check["message"].to_string()).collect(),
             has_node: node["status"] != "fail",
+            is_halted: checks.iter().any(|check| check["name"] == "alarm" && check["status"] == "fail"),
             daa_score: node["details"]["virtualDaa"].as_u64(),
         })
     }

@@ -57,11 +57,13 @@ impl Schedule {
             let mut from = dice.gen_range(5..30);
             while from < seconds {
                 let kind = *Kind::VARIANTS.choose(&mut dice).expect("there are kinds of faults");
-                let (to, member) = (from + dice.gen_range(5..90), dice.gen_range(0..MEMBERS.len()));
+                // A few last longer than a ready group may keep a request waiting.
+                let longest = if dice.gen_bool(0.2) { 180 } else { 60 };
+                let (to, member) = (from + dice.gen_range(5..longest), dice.gen_range(0..MEMBERS.len()));
                 let next = Planned { from, to, kind, member };
                 if !faults.iter().any(|other| other.collides(&next)) {
                     faults.push(next);
-                    from = to + dice.gen_range(1..30);
+                    from = to + dice.gen_range(1..60);
                 }
             }
         }

@@ -33,6 +33,7 @@ pub(super) struct Site {
     pub recipient: String,
     /// The member that has lost its disk last, until it is ready again.
     recovering: Option<usize>,
+    is_killed: [bool; MEMBERS.len()],
 }
 
 impl Site {
@@ -51,7 +52,14 @@ impl Site {
         let fleet = Fleet::prepare(FleetOptions { folder, ..fleet_options(&options, nowhere)? }).await?;
         eprintln!("starting {} Kaspa nodes", MEMBERS.len() + 1);
         let dag = Dag::start(MEMBERS.len(), seed).await?;
-        Ok(Self { dag, fleet, forwarder: None, recipient: fresh_address(), recovering: None })
+        Ok(Self {
+            dag,
+            fleet,
+            forwarder: None,
+            recipient: fresh_address(),
+            recovering: None,
+            is_killed: Default::default(),
+        })
     }
 
     /// Starts the signers and the forwarder, and funds the group with one deposit.
@@ -76,6 +84,9 @@ impl Site {
     /// Begins or ends a fault. Returns whether the member has lost its database.
     pub(super) async fn apply(&mut self, change: Change) -> anyhow::Result<bool> {
         let Change { kind, member, begins, .. } = change;
+        if matches!(kind, Kind::Kill | Kind::LoseDisk) {
+            self.is_killed[member] = begins;
+        }
         let during = |flow: Flow| if begins { flow } else { Flow::OPEN };
         match kind {
             Kind::Kill | Kind::LoseDisk if !begins => self.fleet.signers[member].start()?,
@@ -83,12 +94,13 @@ impl Site {
             Kind::LoseDisk => return self.lose_disk(member).await,
             Kind::Cut => self.dag.peers[member].rpc.set(during(Flow::Cut)),
             Kind::Mute => self.dag.peers[member].rpc.set(during(Flow::Held)),
-            Kind::Stall => self.dag.set_p2p(member, during(Flow::Held)).await?,
-            Kind::Resync if begins => {
+            Kind::Stall | Kind::Lag | Kind::Resync if !begins => self.dag.heal(member),
+            Kind::Stall => self.dag.disturb(member, Flow::Held).await?,
+            Kind::Lag => self.dag.disturb(member, SLOW).await?,
+            Kind::Resync => {
                 self.dag.empty(member).await?;
-                self.dag.set_p2p(member, SLOW).await?;
+                self.dag.disturb(member, SLOW).await?;
             }
-            Kind::Lag | Kind::Resync => self.dag.set_p2p(member, during(SLOW)).await?,
         }
         Ok(false)
     }
@@ -104,6 +116,15 @@ impl Site {
         } else if signer.api.is_ready().await {
             self.recovering = None;
         }
+    }
+
+    /// The programs that have ended by themselves.
+    pub(super) fn crashed(&mut self) -> Vec<&'static str> {
+        let signers = self.fleet.signers.iter_mut().zip(self.is_killed).zip(MEMBERS);
+        let signers = signers
+            .filter_map(|((signer, is_killed), name)| (!is_killed && !signer.is_running()).then_some(name));
+        let forwarder = self.forwarder.as_mut().is_some_and(|forwarder| !forwarder.is_running());
+        signers.chain(forwarder.then_some("the forwarder")).collect()
     }
 
     pub(super) async fn stop(self) -> anyhow::Result<()> {
