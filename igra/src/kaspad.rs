@@ -18,7 +18,10 @@ use kaspa_rpc_core::{
     GetVirtualChainFromBlockResponse, RpcAddress, RpcBlock, RpcHeader, RpcResult, RpcTransaction,
     api::rpc::RpcApi, notify::mode::NotificationMode,
 };
-use tokio::{sync::Mutex, time::timeout};
+use tokio::{
+    sync::Mutex,
+    time::{sleep, timeout},
+};
 
 pub use self::nodes::{NodeFlags, Nodes};
 use self::{nodes::SharedProgress, utxo_stream::UtxoStream};
@@ -29,7 +32,6 @@ pub const PAGE: usize = 1_000;
 /// How many transactions to submit at once. One at a time, a thousand would take minutes at a distant Kaspa node.
 pub const IN_FLIGHT: usize = 32;
 const TIMEOUT: Duration = Duration::from_secs(30);
-const SUBMIT: &str = "submit a transaction";
 
 /// The fee rate of the transactions that a command builds.
 #[derive(Args, Debug)]
@@ -90,7 +92,7 @@ impl Kaspad {
         let client =
             client.map_err(|error| anyhow!(with_advice(in_words(&error.into())))).with_context(failed)?;
         let node = Self { client, utxo_stream: Mutex::default(), url, network, progress };
-        if let Err(error) = node.daa_score().await {
+        if let Err(error) = node.prove().await {
             node.close().await;
             return Err(error);
         }
@@ -196,19 +198,13 @@ impl Kaspad {
     /// Submits a transaction. Submitting it again does no harm.
     pub async fn submit(&self, transaction: &Transaction) -> Result<Submitted> {
         let response = self.client.submit_transaction(RpcTransaction::from(transaction), false);
-        outcome(self.call(SUBMIT, response).await)
+        self.hand_in(response).await
     }
 
-    /// Submits a transaction in place of the one in the mempool that spends the same UTXO at a lower fee rate. If
-    /// that one is gone, it is submitted like any other.
+    /// Submits a transaction in place of the one in the mempool that spends the same UTXO at a lower fee rate.
     pub async fn replace(&self, transaction: &Transaction) -> Result<Submitted> {
         let response = self.client.submit_transaction_replacement(RpcTransaction::from(transaction));
-        match self.call(SUBMIT, response).await {
-            Err(error) if Refusal::of_text(&error.root_cause().to_string()) == Refusal::NothingToReplace => {
-                self.submit(transaction).await
-            }
-            response => outcome(response),
-        }
+        self.hand_in(response).await
     }
 
     /// Submits a transaction, as a replacement if it conflicts with one in the mempool.
@@ -224,6 +220,24 @@ impl Kaspad {
         let _ = timeout(TIMEOUT, self.client.disconnect()).await;
     }
 
+    /// Waits until the Kaspa node has shown that it is usable.
+    async fn prove(&self) -> Result<()> {
+        self.daa_score().await?;
+        while self.progress.awaits_block() {
+            sleep(Duration::from_millis(50)).await;
+            self.daa_score().await?;
+        }
+        Ok(())
+    }
+
+    async fn hand_in<T>(&self, response: impl Future<Output = RpcResult<T>>) -> Result<Submitted> {
+        let Err(error) = self.call("submit a transaction", response).await else {
+            return Ok(Submitted::Known);
+        };
+        let text = error.root_cause().to_string();
+        refusal(text).ok_or(error)
+    }
+
     async fn call<T>(&self, task: &str, response: impl Future<Output = RpcResult<T>>) -> Result<T> {
         let failed = || format!("could not {task} at the Kaspa node {}", self.url);
         timeout(TIMEOUT, response).await.with_context(failed)?.with_context(failed)
@@ -235,30 +249,24 @@ impl Submitted {
     pub fn rejection(self) -> Option<String> {
         match self {
             Self::Known => None,
-            Self::Conflict => Some("another transaction in the mempool spends the same UTXO".to_owned()),
+            Self::Conflict => Some("another transaction in the mempool spends the same UTXO, and only a higher fee rate replaces it".to_owned()),
             Self::Orphan => Some("another transaction has just spent one of its UTXOs".to_owned()),
             Self::Rejected(reason) => Some(reason),
         }
     }
 }
 
-fn outcome<T>(response: Result<T>) -> Result<Submitted> {
-    let Err(error) = response else { return Ok(Submitted::Known) };
-    refusal(error.root_cause().to_string()).ok_or(error)
-}
-
 /// `None` if the error is not about the transaction.
 fn refusal(text: String) -> Option<Submitted> {
     match Refusal::of_text(&text) {
         Refusal::InMempool | Refusal::AlreadyAccepted => Some(Submitted::Known),
-        Refusal::MempoolConflict => Some(Submitted::Conflict),
+        // The transaction to replace may just have left the mempool, and the caller sees that in its next round.
+        Refusal::MempoolConflict | Refusal::NothingToReplace => Some(Submitted::Conflict),
         Refusal::Orphan => Some(Submitted::Orphan),
         Refusal::Starting | Refusal::Connection => None,
-        Refusal::Full
-        | Refusal::UnknownBlock
-        | Refusal::Unprintable
-        | Refusal::NothingToReplace
-        | Refusal::Other => text.contains("Rejected transaction").then_some(Submitted::Rejected(text)),
+        Refusal::Full | Refusal::UnknownBlock | Refusal::Unprintable | Refusal::Other => {
+            text.contains("Rejected transaction").then_some(Submitted::Rejected(text))
+        }
     }
 }
 
@@ -282,6 +290,7 @@ mod tests {
         for (reason, expected) in [
             ("transaction 00 is lacking a matching UTXO entry", Submitted::Orphan),
             ("it is impossible to have a matching UTXO entry", Submitted::Orphan),
+            ("replace by fee found no double spending transaction in the mempool", Submitted::Conflict),
             ("replace by fee found more than one double spending transaction", Submitted::Conflict),
         ] {
             assert_eq!(refusal(format!("Rejected transaction 00: {reason}")), Some(expected));

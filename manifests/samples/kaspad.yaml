@@ -52,7 +52,7 @@ spec:
         - --utxoindex
         # By default kaspad listens only on loopback. If the cluster's primary IP family is IPv6, use [::]:16210.
         - --rpclisten=0.0.0.0:16210
-        # Each signer holds up to six connections, and a full node also locks out igra reserve lock. The default is 128.
+        # Each signer holds up to six connections, and igra reserve lock must find a free one. The default is 128.
         - --rpcmaxclients=1024
         # Lets a signer catch up after up to a week of downtime. By default kaspad prunes blocks after 30 hours.
         - --retention-period-days=7

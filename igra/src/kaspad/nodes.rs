@@ -2,7 +2,7 @@
 //! used until it fails, stands still or goes backwards.
 
 use std::{
-    sync::{Arc, Mutex},
+    sync::{Arc, Mutex, MutexGuard},
     time::Instant,
 };
 
@@ -39,7 +39,8 @@ pub(super) struct SharedProgress {
 
 impl NodeFlags {
     pub fn on(&self, network: Network) -> Nodes {
-        let progress = SharedProgress { started: Instant::now(), progress: Arc::default() };
+        let progress =
+            SharedProgress { started: Instant::now(), progress: Arc::new(Progress::on(network).into()) };
         Nodes { urls: self.node.clone(), network, progress }
     }
 
@@ -67,8 +68,15 @@ impl Nodes {
 
 impl SharedProgress {
     pub(super) fn note(&self, daa_score: u64) -> Result<(), Lag> {
-        let mut progress = self.progress.lock().expect("nobody panics while noting a DAA score");
-        progress.note(daa_score, self.started.elapsed())
+        self.lock().note(daa_score, self.started.elapsed())
+    }
+
+    pub(super) fn awaits_block(&self) -> bool {
+        self.lock().awaits_block()
+    }
+
+    fn lock(&self) -> MutexGuard<'_, Progress> {
+        self.progress.lock().expect("nobody panics while noting a DAA score")
     }
 }
 

@@ -1,5 +1,6 @@
 //! Reads the group's coins again and again, beside the chain, because reading many coins takes longer than the chain
-//! may wait. If a read fails, the coins of the last one stay, unless the wallet has outgrown the memory.
+//! may wait. If a read fails, the coins of the last one stay, unless the wallet has outgrown the memory. If
+//! the next one fails too, the next endpoint gets the turn.
 
 use std::time::{Duration, Instant};
 
@@ -207,7 +208,9 @@ impl Coins {
                 self.last.take().map(|_| vec![Input::NodeDown])
             }
             Ok(Err(error)) => {
-                line.pass_turn();
+                if self.failed.is_some() {
+                    line.pass_turn();
+                }
                 self.fail(Failure { error: error.to_string(), at, pause: took });
                 None
             }

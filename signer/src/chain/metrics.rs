@@ -86,8 +86,8 @@ impl ChainMetrics {
         );
         let synced = IntGauge::new(
             "igra_node_synced",
-            "1 if the Kaspa node responds, is on the right network, has a UTXO index, is synced, and the \
-             signer has caught up with it.",
+            "1 if the Kaspa node responds, is on the right network, has a UTXO index, is synced, receives \
+             blocks, and the signer has caught up with it.",
         )?;
         let blocks =
             IntGauge::new("igra_node_virtual_daa_score", "DAA score of the Kaspa node's virtual block.")?;

@@ -13,7 +13,7 @@ use std::{
 };
 
 use igra_api::Usage;
-use igra_tx::node::with_advice;
+use igra_tx::node::{Lag, with_advice};
 use kaspa_addresses::Address;
 use kaspa_grpc_client::GrpcClient;
 use kaspa_rpc_core::{RpcResult, notify::mode::NotificationMode};
@@ -61,6 +61,7 @@ pub(super) struct Line {
     node: Node,
     endpoint: Arc<Endpoint>,
     purpose: Purpose,
+    has_fixed_limits: bool,
 }
 
 struct Endpoint {
@@ -145,8 +146,12 @@ impl Node {
             let is_pausing = [purpose, Purpose::Chain].map(|it| endpoint.connection(it).breaker.is_pausing());
             (endpoint.is_forbidden.load(Ordering::Relaxed), is_pausing.contains(&true))
         });
-        let line =
-            |endpoint: &Arc<Endpoint>| Line { node: self.clone(), endpoint: endpoint.clone(), purpose };
+        let line = |endpoint: &Arc<Endpoint>| Line {
+            node: self.clone(),
+            endpoint: endpoint.clone(),
+            purpose,
+            has_fixed_limits: false,
+        };
         endpoints.into_iter().map(line).collect()
     }
 
@@ -177,6 +182,15 @@ impl Line {
     /// Another connection to the same endpoint.
     pub(super) fn for_purpose(&self, purpose: Purpose) -> Self {
         Self { purpose, ..self.clone() }
+    }
+
+    /// The same line, on which a limit does not grow after a timeout.
+    pub(super) fn with_fixed_limits(&self) -> Self {
+        Self { has_fixed_limits: true, ..self.clone() }
+    }
+
+    pub(super) fn lagging(&self, lag: Lag) -> NodeError {
+        NodeError::Lagging { endpoint: self.endpoint().to_owned(), how: lag.to_string() }
     }
 
     /// Makes this endpoint the first one for every purpose.
@@ -229,11 +243,7 @@ impl Line {
             self.node.metrics.rejected(method);
             return Err(NodeError::Rejected);
         };
-        let limit = match self.purpose {
-            Purpose::Chain | Purpose::Coins | Purpose::Reserve => connection.timeouts.of(method, limit),
-            // A submission has its effect without a response, and others wait behind it.
-            Purpose::Submissions => limit,
-        };
+        let limit = if self.has_fixed_limits { limit } else { connection.timeouts.of(method, limit) };
         let start = Instant::now();
         let result = call(limit).await;
         match &result {

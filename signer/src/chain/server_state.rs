@@ -8,11 +8,13 @@ use kaspa_rpc_core::{GetServerInfoResponse, api::rpc::RpcApi};
 
 use super::{NodeError, NodeHealth, rpc::Line};
 
-const LIMIT: Duration = Duration::from_secs(5);
+/// It does not grow, because each round begins with this call: a spare that hangs keeps the signer from its other nodes
+/// for so long.
+const LIMIT: Duration = Duration::from_secs(10);
 
 pub(super) async fn server_state(line: &Line, network: Network) -> Result<NodeHealth, NodeError> {
     let call = |client: GrpcClient| async move { client.get_server_info().await };
-    let info: GetServerInfoResponse = line.ask("get_server_info", LIMIT, call).await?;
+    let info: GetServerInfoResponse = line.with_fixed_limits().ask("get_server_info", LIMIT, call).await?;
     Ok(NodeHealth {
         endpoint: line.endpoint().to_owned(),
         answers: true,

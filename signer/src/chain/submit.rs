@@ -77,7 +77,8 @@ impl Submitter {
         let body = RpcTransaction::from(&transaction);
         let mut outcome = SubmitOutcome::Unavailable(NodeError::Rejected.to_string());
         for line in self.node.lines(Purpose::Submissions) {
-            match hand_in(&line, &body, submission.replaces()).await {
+            // A submission has its effect without a response, and others wait behind it.
+            match hand_in(&line.with_fixed_limits(), &body, submission.replaces()).await {
                 Ok(()) => return SubmitOutcome::InMempool,
                 Err(error) => outcome = outcome_of(&error),
             }

@@ -4,8 +4,10 @@ use std::time::{Duration, Instant};
 
 use igra_core::UnixSeconds;
 use igra_group::Group;
+use igra_tx::node::Progress;
 use kaspa_grpc_client::GrpcClient;
 use kaspa_rpc_core::{RpcDataVerbosityLevel, api::rpc::RpcApi};
+use tokio::time::sleep;
 
 use super::{BreakerSettings, ChainMetrics, Node, NodeError, accepted, purpose::Purpose, wallet};
 
@@ -35,7 +37,7 @@ pub struct Trial {
 /// Makes each kind of call that a signer makes, except for submitting.
 ///
 /// # Errors
-/// The node does not answer, or does not know one of the calls.
+/// The node does not answer, receives no blocks, or does not know one of the calls.
 pub async fn try_node(url: &str, group: &Group) -> Result<Trial, NodeError> {
     let node = Node::new(&[url.to_owned()], BreakerSettings::default(), ChainMetrics::default());
     // The test usually runs in the container of a signer.
@@ -60,6 +62,12 @@ async fn talk(node: &Node, group: &Group) -> Result<Trial, NodeError> {
         took.push(start.elapsed());
     }
     took.sort();
+    let (mut progress, start) = (Progress::on(group.network()), Instant::now());
+    while info.is_synced && progress.awaits_block() && info.network_id.to_string() == group.network().as_str()
+    {
+        progress.note(server().await?.virtual_daa_score, start.elapsed()).map_err(|lag| line.lagging(lag))?;
+        sleep(Duration::from_millis(100)).await;
+    }
     let dag = |client: GrpcClient| async move { client.get_block_dag_info().await };
     let sink = line.ask("get_block_dag_info", LIMIT, dag).await?.sink;
     let last_block = accepted::place_of(&line, sink).await?.made;

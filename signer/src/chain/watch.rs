@@ -80,7 +80,7 @@ pub(super) struct Watch {
     /// The cursor, as a node showed it.
     place: Option<Place>,
     clock: ClockCheck,
-    /// The endpoint of the last round that succeeded.
+    /// The endpoint of the last round that succeeded, or else the first one.
     in_use: String,
     progress: Progress,
     started: Instant,
@@ -118,6 +118,11 @@ impl Watch {
         let Beginning { cursor, born, watched } = beginning;
         let watched = Watched::new(watched, group.depths().final_);
         Self {
+            in_use: node
+                .lines(Purpose::Chain)
+                .first()
+                .map(|line| line.endpoint().to_owned())
+                .unwrap_or_default(),
             node,
             network: group.network(),
             concern: Concern::of(group, watched),
@@ -136,8 +141,7 @@ impl Watch {
             skipped: None,
             place: None,
             clock: ClockCheck::default(),
-            in_use: String::new(),
-            progress: Progress::default(),
+            progress: Progress::on(group.network()),
             started: Instant::now(),
             lasting_error: None,
         }
@@ -168,6 +172,8 @@ impl Watch {
                     tracing::debug!(%error, "a round with the kaspa node failed");
                     if matches!(error, NodeError::Silent { .. }) {
                         tracing::warn!(%error, "a call to the Kaspa node timed out, so the next one may take longer");
+                    } else if down.is_none() {
+                        tracing::warn!(%error, "the Kaspa node cannot be used");
                     }
                     // An open breaker is no cause, so the status keeps the failure that opened it.
                     let error = down.take().filter(|_| error == NodeError::Rejected).unwrap_or(error);
@@ -216,16 +222,21 @@ impl Watch {
         if !health.utxo_index {
             return Err(NodeError::NotReady("it runs without --utxoindex").into());
         }
-        let now = self.started.elapsed();
-        let progress = if health.synced { self.progress.note(health.virtual_daa, now) } else { Ok(()) };
         self.coins.check_room(line).await?;
         let next = self.follow(line, &health).await?;
-        // A node is judged when it has nothing more to tell.
+        // A stall counts only after catching up, so that the node's remaining blocks are still read.
         match next {
             Next::Now => {}
             Next::Later if health.synced => {
-                progress.map_err(|lag| lagging(line, lag))?;
-                self.begin_to_use(line).await?;
+                self.progress
+                    .note(health.virtual_daa, self.started.elapsed())
+                    .map_err(|lag| line.lagging(lag))?;
+                if self.progress.awaits_block() {
+                    return Ok(next);
+                }
+                // By the time of the first payment, the node might have no connection free.
+                line.for_purpose(Purpose::Submissions).connect().await?;
+                self.log_switch(line);
             }
             Next::Later | Next::WhenSynced => line.pass_turn(),
         }
@@ -245,14 +256,14 @@ impl Watch {
         Ok(next)
     }
 
-    /// A node may be full by the time of the first payment, so a ready signer has its connection for submissions already.
-    async fn begin_to_use(&mut self, line: &Line) -> Result<(), NodeError> {
-        line.for_purpose(Purpose::Submissions).connect().await?;
+    fn log_switch(&mut self, line: &Line) {
         if self.in_use != line.endpoint() {
             self.in_use = line.endpoint().to_owned();
-            tracing::info!(endpoint = self.in_use, "using this Kaspa node");
+            tracing::warn!(
+                endpoint = self.in_use,
+                "switched to another Kaspa node, and stays there while it works"
+            );
         }
-        Ok(())
     }
 
     /// The node is ready only when the loop has been told of the chain and of the coins.
@@ -279,15 +290,18 @@ impl Watch {
             Err(error) if error.refusal() == Some(Refusal::UnknownBlock) => {
                 return self.lost_place(line, health, error).await;
             }
-            Err(error) => return Err(error.into()),
+            Err(error) => {
+                // A node that lacks the cursor refuses at once. So this one has blocks that must not be given up.
+                self.unknown_since.take_if(|_| matches!(error, NodeError::Silent { .. }));
+                return Err(error.into());
+            }
         };
-        self.unknown_since = None;
         let Advance { removed, added, seen, joined, reserve_spends, .. } = advance;
         // A node that has not reached the cursor removes blocks too. It may even add some, because on a DAG its last
         // block is often beside the chain. After a real reorganisation, the node passes the cursor within moments.
         let has_passed_cursor = self.cursor_daa.is_some_and(|cursor| health.virtual_daa > cursor);
         if !removed.is_empty() && (joined.is_empty() || !has_passed_cursor) {
-            return Err(lagging(line, Lag::Behind));
+            return Err(line.lagging(Lag::Behind).into());
         }
         let (Some(last), blocks) = (joined.last().copied(), joined.len()) else {
             return Ok(self.caught_up(0));
@@ -390,7 +404,7 @@ impl Watch {
         let known = Known { from: place.daa_score, to: health.virtual_daa, synced: health.synced };
         if self.cursor_daa.is_some_and(|cursor| known.lags_behind(cursor)) && self.cursor != Some(place.block)
         {
-            return Err(lagging(line, Lag::Behind));
+            return Err(line.lagging(Lag::Behind).into());
         }
         let since = *self.unknown_since.get_or_insert_with(Instant::now);
         if since.elapsed() < UNKNOWN_FOR || !health.synced {
@@ -417,7 +431,7 @@ impl Watch {
         let since_birthday = gapless || has_skipped || self.is_before_birthday(&place);
         let (daa_score, virtual_daa) = (place.daa_score, health.virtual_daa);
         tracing::info!(block = %place.block, daa_score, gapless, since_birthday, virtual_daa, "beginning to read the chain");
-        (self.unknown_since, self.began_at, self.pages) = (None, Some(place.block), Pages::default());
+        (self.began_at, self.pages) = (Some(place.block), Pages::default());
         self.coins.forget();
         if !since_birthday {
             (self.witness.tell)(Witnessed::Unread { to: place });
@@ -445,6 +459,7 @@ impl Watch {
     async fn tell_chain(&mut self, place: Place, update: ChainUpdate) -> Result<(), Stop> {
         self.tell(Input::Chain(update)).await?;
         (self.cursor, self.cursor_daa, self.place) = (Some(place.block), Some(place.daa_score), Some(place));
+        self.unknown_since = None;
         Ok(())
     }
 
@@ -465,10 +480,6 @@ fn update_at(place: Place, virtual_daa: u64) -> ChainUpdate {
         gapless: true,
         since_birthday: true,
     }
-}
-
-fn lagging(line: &Line, lag: Lag) -> Stop {
-    NodeError::Lagging { endpoint: line.endpoint().to_owned(), how: lag.to_string() }.into()
 }
 
 async fn dag_info(line: &Line) -> Result<GetBlockDagInfoResponse, NodeError> {

@@ -7,4 +7,4 @@ mod progress;
 mod refusal;
 
 pub use progress::{Lag, OTHER_CHAIN, Progress};
-pub use refusal::{Refusal, with_advice};
+pub use refusal::{NO_FREE_CONNECTION, Refusal, with_advice};

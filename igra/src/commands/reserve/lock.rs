@@ -90,8 +90,11 @@ impl Lock {
     /// Runs rounds until nothing has been lockable for [`EMPTY_DAA`]. Returns false if the timeout ends first.
     async fn persist(&self, nodes: &mut Nodes, node: &mut Kaspad, race: &mut Race<'_>) -> bool {
         let (progress, began, mut empty_since) = (Progress::new(), Instant::now(), None);
+        let mut has_failed = false;
         loop {
-            match race.round(node, &progress).await {
+            let round = race.round(node, &progress).await;
+            let fails_again = mem::replace(&mut has_failed, round.is_err());
+            match round {
                 Ok(Round { pending: 0, daa_score }) => {
                     if is_confirmed(*empty_since.get_or_insert(daa_score), daa_score) {
                         return true;
@@ -102,7 +105,10 @@ impl Lock {
                 Err(error) => {
                     progress.doing(format!("{}: connecting again", in_words(&error)));
                     empty_since = None;
-                    if let Ok(connected) = nodes.connect().await {
+                    // A spare may hang, and a race has no time for that while this node still works.
+                    if (fails_again || node.daa_score().await.is_err())
+                        && let Ok(connected) = nodes.connect().await
+                    {
                         mem::replace(node, connected).close().await;
                     }
                 }

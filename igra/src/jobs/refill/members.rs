@@ -34,7 +34,7 @@ async fn report(signer: &mut Signer, group: GroupId) -> Result<Report> {
     let view = signer.call(routes::GROUP, &()).await?;
     ensure!(view.group == group, "it is a member of another group, so correct --url");
     let stop = stop(&view);
-    ensure!(view.node_synced || stop.is_some(), "its Kaspa node is down or not synced");
+    ensure!(view.node_synced || stop.is_some(), "its Kaspa node is down, stalled or not synced");
     let reserve = view.reserve.as_deref();
     let needed = reserve.map_or(Sompi::ZERO, |reserve| needed(reserve, view.balance_sompi.0));
     // A member that reports no amount does not enforce it either.

@@ -20,7 +20,7 @@ pub enum Trouble {
     AwaitsPredecessor,
     /// The member has a different group configuration, so its approvals do not count together with this member's.
     OtherConfiguration,
-    /// The member's Kaspa node is down or not synced.
+    /// The member's Kaspa node is down, stalled or not synced.
     NodeDown,
     /// The member's disk is nearly full, so it accepts no new payment requests.
     DiskNearlyFull,

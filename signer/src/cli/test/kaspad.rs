@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use igra_group::Network;
+use igra_tx::node::NO_FREE_CONNECTION;
 
 use super::{Candidate, Finding};
 use crate::{
@@ -25,6 +26,10 @@ pub fn test(candidate: &Candidate) -> anyhow::Result<Vec<Finding>> {
     let findings = tried.into_iter().flat_map(|(url, trial)| match trial {
         Ok(trial) => look(candidate, url, &trial),
         Err(error @ NodeError::TooManyUtxos { .. }) => vec![Finding::fail(url, "coins", error.to_string())],
+        Err(error @ NodeError::Lagging { .. }) => vec![Finding::fail(url, "sync", error.to_string())],
+        Err(error) if error.to_string().contains(NO_FREE_CONNECTION) => {
+            vec![Finding::fail(url, "answers", error.to_string())]
+        }
         Err(error) => {
             let text = format!(
                 "{}: check that kaspad runs there with --rpclisten, and that the network allows connections \
@@ -62,7 +67,8 @@ fn look(candidate: &Candidate, url: &str, trial: &Trial) -> Vec<Finding> {
             "sync",
             trial.synced,
             if trial.synced { "is synced" } else { "is not synced" }.to_owned(),
-            "wait until it has caught up, which takes hours for a new node",
+            "wait until it has caught up, which takes hours for a new node; if its DAA score does not grow, check \
+             its peers and its disk",
         ),
         Finding::timed(
             url,

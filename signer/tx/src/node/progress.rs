@@ -2,43 +2,64 @@
 
 use std::time::Duration;
 
-/// Kaspa makes ten blocks a second, so the network never pauses for so long. The text of [`Lag::Stalled`] repeats it.
+use igra_group::Network;
+
+/// Kaspa makes ten blocks a second, so the network never pauses for so long.
 const STALLED_AFTER: Duration = Duration::from_secs(30);
+/// The same until the first new block. Nothing is lost yet by leaving the node, and a command has somebody waiting.
+const STALLED_AT_FIRST: Duration = Duration::from_secs(5);
 
 /// Two nodes that work differ by less than this, in DAA score.
-const IN_STEP: u64 = 100;
+const LARGEST_LAG: u64 = 100;
 
 /// If a synced node lacks an hour, it has another chain, for example that of a test network that began anew. In DAA
 /// score.
 pub const OTHER_CHAIN: u64 = 36_000;
 
 /// How far the chain has come, according to all nodes that a program has asked. So a spare is taken only if it is ahead.
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Copy, Debug)]
 pub struct Progress {
     /// The highest DAA score, and when it was first seen.
     highest: Option<(u64, Duration)>,
+    awaits_block: bool,
 }
 
 /// Why a synced node is of no use. The text follows the node's name.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Lag {
-    #[error("has received no new block for 30 seconds: check its peers, or restart it")]
+    #[error("receives no new blocks: check its peers and its disk, or restart it")]
     Stalled,
-    #[error("is behind the chain that was seen before: wait until it catches up, or add another node")]
+    #[error(
+        "is behind the chain that was seen before: wait while its DAA score grows, and otherwise check its peers and \
+         its disk"
+    )]
     Behind,
 }
 
 impl Progress {
+    /// A private network may mine only on request, so there a program does not wait for a new block before it begins.
+    pub fn on(network: Network) -> Self {
+        Self { highest: None, awaits_block: !matches!(network, Network::Simnet | Network::Devnet) }
+    }
+
+    /// Whether it is too early to rely on a node. Otherwise every restart would make a stalled one look good.
+    pub fn awaits_block(&self) -> bool {
+        self.awaits_block
+    }
+
     /// Judges the DAA score of a node that says that it is synced. `now` is the time since any fixed moment.
     pub fn note(&mut self, daa_score: u64, now: Duration) -> Result<(), Lag> {
-        let is_ahead =
-            |(highest, _): &(u64, _)| highest.checked_sub(daa_score).is_none_or(|lack| lack > OTHER_CHAIN);
-        let (highest, since) =
-            *self.highest.insert(self.highest.filter(|it| !is_ahead(it)).unwrap_or((daa_score, now)));
-        if highest - daa_score > IN_STEP {
+        let (highest, since) = *self.highest.get_or_insert((daa_score, now));
+        let lag = highest.saturating_sub(daa_score);
+        if daa_score > highest || lag > OTHER_CHAIN {
+            self.highest = Some((daa_score, now));
+            self.awaits_block &= daa_score < highest;
+            return Ok(());
+        }
+        if lag > LARGEST_LAG {
             return Err(Lag::Behind);
         }
-        if now.saturating_sub(since) >= STALLED_AFTER {
+        if now.saturating_sub(since) >= if self.awaits_block { STALLED_AT_FIRST } else { STALLED_AFTER } {
             return Err(Lag::Stalled);
         }
         Ok(())
@@ -51,7 +72,7 @@ mod tests {
 
     /// The verdict on the last of these pairs of second and DAA score.
     fn after(scores: &[(u64, u64)]) -> Result<(), Lag> {
-        let mut progress = Progress::default();
+        let mut progress = Progress::on(Network::Simnet);
         let verdicts =
             scores.iter().map(|(second, score)| progress.note(*score, Duration::from_secs(*second)));
         Vec::from_iter(verdicts).pop().unwrap()
@@ -64,6 +85,20 @@ mod tests {
         assert_eq!(after(&[(100, 500), (130, 500), (131, 490), (132, 495)]), Err(Stalled));
         assert_eq!(after(&[(100, 500), (130, 500), (131, 501)]), Ok(()));
         assert_eq!(after(&[(100, 500), (900, 8_500)]), Ok(()), "the program itself was paused");
+    }
+
+    #[test]
+    fn on_a_public_network_a_program_relies_on_a_node_only_after_a_new_block() {
+        let mut progress = Progress::on(Network::Mainnet);
+        let mut note =
+            |second, score| (progress.note(score, Duration::from_secs(second)), progress.awaits_block());
+
+        assert_eq!(
+            [note(0, 500), note(4, 500), note(5, 500)],
+            [(Ok(()), true), (Ok(()), true), (Err(Stalled), true)]
+        );
+        assert_eq!([note(6, 501), note(35, 501)], [(Ok(()), false); 2]);
+        assert!(!Progress::on(Network::Simnet).awaits_block());
     }
 
     #[test]

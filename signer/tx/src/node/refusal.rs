@@ -1,5 +1,9 @@
 //! Interprets the errors of a Kaspa node, which gives its reasons only as text.
 
+/// What people are told about a node that accepts no more clients.
+pub const NO_FREE_CONNECTION: &str =
+    "it has no free connection: raise its --rpcmaxclients, or use another Kaspa node";
+
 /// A node's refusal, as far as it matters to us.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Refusal {
@@ -63,10 +67,10 @@ impl Refusal {
     }
 }
 
-/// The text of an error. If the node has refused a connection because it is full, the text says how to fix that.
+/// The text of an error. If the node accepts no more clients, the text says how to fix that.
 pub fn with_advice(text: String) -> String {
     match text.contains("has reached full capacity") {
-        true => "it has no free connection: raise its --rpcmaxclients, or use another Kaspa node".to_owned(),
+        true => NO_FREE_CONNECTION.to_owned(),
         false => text,
     }
 }

@@ -51,7 +51,7 @@ async fn a_stalled_node_is_reported_and_left_for_a_spare_only_when_that_is_ahead
     edge.wallet_of(0).await;
 
     assert!(with_equal_spare.is_err() && node.state().await.unwrap().synced);
-    assert!(!stalled.is_ready() && stalled.message().contains("has received no new block"), "{stalled:?}");
+    assert!(!stalled.is_ready() && stalled.message().contains("receives no new blocks"), "{stalled:?}");
     assert_eq!(edge.chain.health().get().endpoint, spare.rpc_url());
     stop(edge, [node, spare]).await;
 }
@@ -114,6 +114,47 @@ async fn an_edge_is_ready_only_if_the_node_has_a_connection_for_its_submissions(
 
     let payment = signed(&owners.pay(&edge.wallet_with_coins().await));
     assert_eq!(edge.chain.submitter().submit(&payment).await, SubmitOutcome::InMempool);
+    stop(edge, [node]).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes two minutes; cargo xtask test --only long-tests"]
+async fn a_spare_without_the_cursor_replaces_a_stalled_node_but_not_a_slow_one() {
+    let (node, spare) = forked().await;
+    node.mine(1).await.unwrap();
+    spare.mine(700).await.unwrap();
+    let proxy = Proxy::before(&node).await;
+    let mut edge = Edge::watch_endpoints(&[proxy.url(), spare.rpc_url()], &Owners::new(), None);
+    edge.wallet_of(0).await;
+    let restarts = |input: &Input| matches!(input, Input::Chain(update) if update.restarted);
+
+    proxy.set(Mischief::HoldChain);
+    let beside_slow_node = timeout(NOTICES_WITHIN, edge.until_within(2 * NOTICES_WITHIN, restarts)).await;
+    proxy.set(Mischief::None);
+
+    assert!(beside_slow_node.is_err());
+    edge.until_within(NOTICES_WITHIN, restarts).await;
+    stop(edge, [node, spare]).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes a minute; cargo xtask test --only long-tests"]
+async fn a_spare_that_hangs_costs_no_more_time_at_each_visit() {
+    let block_interval = Some(Duration::from_millis(200));
+    let node = Node::start(NodeOptions { block_interval, ..NodeOptions::default() }).await.unwrap();
+    let address = node.options().rpc.unwrap();
+    let (own, spare) = (Link::to(address).await.unwrap(), Link::to(address).await.unwrap());
+    spare.set(Flow::Held);
+    let mut edge = Edge::watch_endpoints(&[own.rpc_url(), spare.rpc_url()], &Owners::new(), None);
+
+    for _ in 0..5 {
+        edge.wallet_of(0).await;
+        own.set(Flow::Cut);
+        edge.until(|input| matches!(input, Input::NodeDown)).await;
+        own.set(Flow::OPEN);
+    }
+
+    edge.wallet_of(0).await;
     stop(edge, [node]).await;
 }
 

@@ -52,6 +52,7 @@ pub enum Mischief {
     RefuseNextReturnAddresses(u8),
     HoldReturnAddresses,
     HoldSubmissions,
+    HoldChain,
     /// Each page of the virtual chain takes [`SLOW`].
     SlowChain,
 }
@@ -154,7 +155,7 @@ impl Shared {
                 self.met.send_modify(|met| *met += 1);
                 tokio::time::sleep(SLOW).await;
             }
-            (Some(Payload::GetVirtualChainFromBlockV2Response(_)), _) => {
+            (Some(Payload::GetVirtualChainFromBlockV2Response(_)), other) if other != Mischief::HoldChain => {
                 self.chain.send_if_modified(|connections| connections.insert(connection));
             }
             (Some(Payload::GetUtxosByAddressesResponse(_)), Mischief::RefuseCoins) => {
@@ -164,6 +165,7 @@ impl Shared {
                 self.met.send_modify(|met| *met += 1);
             }
             (Some(Payload::GetUtxosByAddressesResponse(_)), Mischief::HoldCoins)
+            | (Some(Payload::GetVirtualChainFromBlockV2Response(_)), Mischief::HoldChain)
             | (Some(Payload::GetUtxoReturnAddressResponse(_)), Mischief::HoldReturnAddresses)
             | (Some(Payload::SubmitTransactionResponse(_)), Mischief::HoldSubmissions) => {
                 self.met.send_modify(|met| *met += 1);

@@ -65,7 +65,7 @@ pub enum Reason {
     Quarantined,
     /// A required member is waiting for the funds of the group's predecessor.
     AwaitsPredecessor,
-    /// The Kaspa node of a required member is down or not synced.
+    /// The Kaspa node of a required member is down, stalled or not synced.
     NodeDown,
     /// A required member cannot be reached.
     MemberAway,

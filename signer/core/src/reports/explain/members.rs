@@ -157,13 +157,13 @@ impl Case<'_> {
         }
     }
 
-    /// Names the nodes that lag, while the payment waits for the members or for a block. Such a node shows
+    /// Names the nodes that lag and count as synced, while the payment waits for the members or for a block. Such a node shows
     /// other UTXOs and fees than the rest, which would otherwise get the blame.
     pub(super) fn lagging_nodes(&self) -> Option<String> {
         use SessionState::{Approved, Assembled, Signed, Submitted, Verified};
         let lag = |member: &MemberView| {
-            let blocks = member.health.map(|health| health.node_behind).filter(|blocks| *blocks > IN_STEP)?;
-            Some(format!("{}'s Kaspa node is {blocks} blocks behind", member.name))
+            let health = member.health.filter(|health| health.node_synced && health.node_behind > IN_STEP)?;
+            Some(format!("{}'s Kaspa node is {} blocks behind", member.name, health.node_behind))
         };
         let lags = Vec::from_iter(self.group.members.iter().filter_map(lag));
         let waits = [Verified, Approved, Signed, Assembled, Submitted].contains(&self.event.state);
@@ -210,7 +210,7 @@ impl Obstacle {
                 format!("{name} is in quarantine and may have lost cancels, vetoes and freezes")
             }
             Self::AwaitsPredecessor => format!("{name} is waiting for the funds of the group's predecessor"),
-            Self::NodeDown => format!("{name}'s Kaspa node is down or not synced"),
+            Self::NodeDown => format!("{name}'s Kaspa node is down, stalled or not synced"),
             Self::SignerDown => format!("{name}'s signer is not responding"),
             Self::Away => format!("{name} cannot be reached"),
             Self::OtherConfiguration => format!("{name} has a different group configuration"),

@@ -141,7 +141,7 @@ impl Case<'_> {
             return Explanation::new(
                 Reason::NodeDown,
                 format!(
-                    "Transaction {transaction} is signed, but {me}'s Kaspa node is down or not synced: the \
+                    "Transaction {transaction} is signed, but {me}'s Kaspa node is down, stalled or not synced: the \
                      transaction will be submitted when that node is back, or through another member's Kaspa \
                      node."
                 ),
