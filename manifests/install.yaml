@@ -1580,8 +1580,8 @@ spec:
                     properties:
                       endpoints:
                         description: |-
-                          The gRPC endpoints of the Kaspa nodes, as `grpc://host:port`. If there are several, the signer prefers the
-                          healthiest.
+                          The gRPC endpoints of the Kaspa nodes, as `grpc://host:port`. If there are several, the next one is
+                          used when a node fails or stalls.
                         items:
                           maxLength: 268
                           type: string
@@ -1714,8 +1714,8 @@ spec:
                 properties:
                   endpoints:
                     description: |-
-                      The gRPC endpoints of the Kaspa nodes, as `grpc://host:port`. If there are several, the signer prefers the
-                      healthiest.
+                      The gRPC endpoints of the Kaspa nodes, as `grpc://host:port`. If there are several, the next one is
+                      used when a node fails or stalls.
                     items:
                       maxLength: 268
                       type: string
@@ -1778,8 +1778,8 @@ spec:
                           properties:
                             endpoints:
                               description: |-
-                                The gRPC endpoints of the Kaspa nodes, as `grpc://host:port`. If there are several, the signer prefers the
-                                healthiest.
+                                The gRPC endpoints of the Kaspa nodes, as `grpc://host:port`. If there are several, the next one is
+                                used when a node fails or stalls.
                               items:
                                 maxLength: 268
                                 type: string
@@ -3556,8 +3556,8 @@ spec:
                     properties:
                       endpoints:
                         description: |-
-                          The gRPC endpoints of the Kaspa nodes, as `grpc://host:port`. If there are several, the signer prefers the
-                          healthiest.
+                          The gRPC endpoints of the Kaspa nodes, as `grpc://host:port`. If there are several, the next one is
+                          used when a node fails or stalls.
                         items:
                           maxLength: 268
                           type: string

@@ -374,8 +374,8 @@ spec:
                     properties:
                       endpoints:
                         description: |-
-                          The gRPC endpoints of the Kaspa nodes, as `grpc://host:port`. If there are several, the signer prefers the
-                          healthiest.
+                          The gRPC endpoints of the Kaspa nodes, as `grpc://host:port`. If there are several, the next one is
+                          used when a node fails or stalls.
                         items:
                           maxLength: 268
                           type: string
@@ -508,8 +508,8 @@ spec:
                 properties:
                   endpoints:
                     description: |-
-                      The gRPC endpoints of the Kaspa nodes, as `grpc://host:port`. If there are several, the signer prefers the
-                      healthiest.
+                      The gRPC endpoints of the Kaspa nodes, as `grpc://host:port`. If there are several, the next one is
+                      used when a node fails or stalls.
                     items:
                       maxLength: 268
                       type: string
@@ -572,8 +572,8 @@ spec:
                           properties:
                             endpoints:
                               description: |-
-                                The gRPC endpoints of the Kaspa nodes, as `grpc://host:port`. If there are several, the signer prefers the
-                                healthiest.
+                                The gRPC endpoints of the Kaspa nodes, as `grpc://host:port`. If there are several, the next one is
+                                used when a node fails or stalls.
                               items:
                                 maxLength: 268
                                 type: string
@@ -2350,8 +2350,8 @@ spec:
                     properties:
                       endpoints:
                         description: |-
-                          The gRPC endpoints of the Kaspa nodes, as `grpc://host:port`. If there are several, the signer prefers the
-                          healthiest.
+                          The gRPC endpoints of the Kaspa nodes, as `grpc://host:port`. If there are several, the next one is
+                          used when a node fails or stalls.
                         items:
                           maxLength: 268
                           type: string

@@ -379,8 +379,8 @@ spec:
                     properties:
                       endpoints:
                         description: |-
-                          The gRPC endpoints of the Kaspa nodes, as `grpc://host:port`. If there are several, the signer prefers the
-                          healthiest.
+                          The gRPC endpoints of the Kaspa nodes, as `grpc://host:port`. If there are several, the next one is
+                          used when a node fails or stalls.
                         items:
                           maxLength: 268
                           type: string
@@ -513,8 +513,8 @@ spec:
                 properties:
                   endpoints:
                     description: |-
-                      The gRPC endpoints of the Kaspa nodes, as `grpc://host:port`. If there are several, the signer prefers the
-                      healthiest.
+                      The gRPC endpoints of the Kaspa nodes, as `grpc://host:port`. If there are several, the next one is
+                      used when a node fails or stalls.
                     items:
                       maxLength: 268
                       type: string
@@ -577,8 +577,8 @@ spec:
                           properties:
                             endpoints:
                               description: |-
-                                The gRPC endpoints of the Kaspa nodes, as `grpc://host:port`. If there are several, the signer prefers the
-                                healthiest.
+                                The gRPC endpoints of the Kaspa nodes, as `grpc://host:port`. If there are several, the next one is
+                                used when a node fails or stalls.
                               items:
                                 maxLength: 268
                                 type: string
@@ -2355,8 +2355,8 @@ spec:
                     properties:
                       endpoints:
                         description: |-
-                          The gRPC endpoints of the Kaspa nodes, as `grpc://host:port`. If there are several, the signer prefers the
-                          healthiest.
+                          The gRPC endpoints of the Kaspa nodes, as `grpc://host:port`. If there are several, the next one is
+                          used when a node fails or stalls.
                         items:
                           maxLength: 268
                           type: string
