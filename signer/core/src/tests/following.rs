@@ -68,6 +68,20 @@ fn a_settled_payment_stays_settled_after_a_restart_without_a_node() {
 }
 
 #[test]
+fn a_payment_keeps_its_depth_until_a_node_that_begins_anew_shows_it_again() {
+    for (tip, expected) in [(201, SessionState::Accepted), (215, SessionState::Settled)] {
+        let (mut signer, event, proposal) = assembled();
+        signer.accept(1, 200, tip, &[&proposal]);
+
+        signer.take(Input::Chain(ChainUpdate { restarted: true, cursor_daa: 0, ..tip_at(220) }));
+
+        assert_eq!(state(&signer, &event), expected);
+        signer.accept(1, 200, 220, &[&proposal]);
+        assert_eq!(state(&signer, &event), SessionState::Settled);
+    }
+}
+
+#[test]
 fn after_a_reorganisation_the_same_transaction_is_submitted_again() {
     let (mut signer, event, proposal) = assembled();
     signer.accept(1, 200, 205, &[&proposal]);

@@ -221,7 +221,7 @@ fn a_payment_that_the_node_tells_anew_is_not_final_before_its_block_is_there() {
     let (mut signer, event, proposal) = unloaded();
     tells_anew(&mut signer, 150);
     signer.take(Input::Chain(ChainUpdate { virtual_daa: 300, ..tip_at(160) }));
-    assert_eq!(state(&signer, &event), SessionState::Settled);
+    assert_eq!(state(&signer, &event), SessionState::Accepted);
     signer.accept(1, 200, 300, &[&proposal]);
     assert_eq!(state(&signer, &event), SessionState::Paid);
 }

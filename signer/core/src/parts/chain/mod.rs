@@ -56,6 +56,8 @@ pub(crate) struct Chain {
     by_block: BTreeSet<(BlockId, TransactionId)>,
     /// Those of `open` that the node has not shown again yet, since it began to tell the chain anew.
     unconfirmed: BTreeSet<(u64, TransactionId)>,
+    /// The highest DAA score of the chain that had them. It is 0 after a start.
+    unconfirmed_tip: u64,
     /// Coins that the wallet still shows although an accepted transaction spends them.
     pub leaving: BTreeSet<Outpoint>,
     /// The sum of all coins that the wallet shows.
@@ -242,7 +244,7 @@ impl Chain {
 
     /// How deep an accepted transaction lies. A restart does not take that back, even if the node is down.
     pub(crate) fn depth(&self, record: &ChainRecord) -> u64 {
-        self.highest_daa().saturating_sub(record.daa_score)
+        self.tip_above(record).saturating_sub(record.daa_score)
     }
 
     pub(crate) fn lose_node(&mut self) {

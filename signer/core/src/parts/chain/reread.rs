@@ -13,6 +13,9 @@ impl Chain {
     pub(crate) fn gone_by(&mut self, update: &ChainUpdate) -> (Vec<TransactionId>, Vec<TransactionId>) {
         let mut removed = self.open_in(&update.removed);
         if update.restarted {
+            if self.unconfirmed.is_empty() {
+                self.unconfirmed_tip = self.highest_daa();
+            }
             self.unconfirmed = self.open.clone();
             // The node shows these again if they are still in the chain.
             let is_told =
@@ -42,6 +45,14 @@ impl Chain {
     pub(crate) fn await_confirmation(&mut self) {
         let beyond = self.open.range((self.followed.saturating_add(1), FIRST_TRANSACTION)..);
         self.unconfirmed = beyond.copied().collect();
+    }
+
+    /// The DAA score from which a transaction's depth counts. It gets no deeper until the node shows its block again,
+    /// because that node's chain may lack it.
+    pub(super) fn tip_above(&self, record: &ChainRecord) -> u64 {
+        let next = self.unconfirmed.range((record.daa_score, FIRST_TRANSACTION)..).next();
+        let is_unconfirmed = next.is_some_and(|(daa_score, _)| *daa_score == record.daa_score);
+        if is_unconfirmed { self.unconfirmed_tip } else { self.highest_daa() }
     }
 
     /// Whether a transaction is in the chain as the node shows it now.
