@@ -111,7 +111,9 @@ impl Kaspad {
         );
         ensure!(info.has_utxo_index, "the Kaspa node at {url} has no UTXO index: start it with --utxoindex");
         ensure!(info.is_synced, "the Kaspa node at {url} is not synced: wait for it, or use another one");
-        self.progress.note(info.virtual_daa_score).map_err(|lag| anyhow!("the Kaspa node at {url} {lag}"))?;
+        self.progress
+            .note(url, info.virtual_daa_score)
+            .map_err(|lag| anyhow!("the Kaspa node at {url} {lag}"))?;
         Ok(info.virtual_daa_score)
     }
 

@@ -67,8 +67,8 @@ impl Nodes {
 }
 
 impl SharedProgress {
-    pub(super) fn note(&self, daa_score: u64) -> Result<(), Lag> {
-        self.lock().note(daa_score, self.started.elapsed())
+    pub(super) fn note(&self, url: &str, daa_score: u64) -> Result<(), Lag> {
+        self.lock().note(url, daa_score, self.started.elapsed())
     }
 
     pub(super) fn awaits_block(&self) -> bool {

@@ -65,7 +65,9 @@ async fn talk(node: &Node, group: &Group) -> Result<Trial, NodeError> {
     let (mut progress, start) = (Progress::on(group.network()), Instant::now());
     while info.is_synced && progress.awaits_block() && info.network_id.to_string() == group.network().as_str()
     {
-        progress.note(server().await?.virtual_daa_score, start.elapsed()).map_err(|lag| line.lagging(lag))?;
+        progress
+            .note(line.endpoint(), server().await?.virtual_daa_score, start.elapsed())
+            .map_err(|lag| line.lagging(lag))?;
         sleep(Duration::from_millis(100)).await;
     }
     let dag = |client: GrpcClient| async move { client.get_block_dag_info().await };

@@ -50,6 +50,10 @@ const LIMIT: Duration = Duration::from_secs(5);
 /// nodes are asked, which may remember more.
 const UNKNOWN_FOR: Duration = Duration::from_secs(10);
 
+/// The same if a node has pruned our place and there is another node. The blocks in between would be lost for good, and the
+/// signer is a day behind anyway.
+const PRUNED_FOR: Duration = Duration::from_secs(300);
+
 /// A busy network replaces its last few blocks all the time. If this many leave the virtual chain, that is a warning.
 const DEEP_REORGANISATION: usize = 30;
 
@@ -171,7 +175,7 @@ impl Watch {
                     self.coins.forget();
                     tracing::debug!(%error, "a round with the kaspa node failed");
                     if matches!(error, NodeError::Silent { .. }) {
-                        tracing::warn!(%error, "a call to the Kaspa node timed out, so the next one may take longer");
+                        tracing::warn!(%error, "a call to the Kaspa node timed out");
                     } else if down.is_none() {
                         tracing::warn!(%error, "the Kaspa node cannot be used");
                     }
@@ -229,7 +233,7 @@ impl Watch {
             Next::Now => {}
             Next::Later if health.synced => {
                 self.progress
-                    .note(health.virtual_daa, self.started.elapsed())
+                    .note(line.endpoint(), health.virtual_daa, self.started.elapsed())
                     .map_err(|lag| line.lagging(lag))?;
                 if self.progress.awaits_block() {
                     return Ok(next);
@@ -407,7 +411,10 @@ impl Watch {
             return Err(line.lagging(Lag::Behind).into());
         }
         let since = *self.unknown_since.get_or_insert_with(Instant::now);
-        if since.elapsed() < UNKNOWN_FOR || !health.synced {
+        let is_pruned = self.cursor_daa.is_none_or(|cursor| cursor < known.from);
+        let has_spare = self.node.lines(Purpose::Chain).len() > 1;
+        let patience = if is_pruned && has_spare { PRUNED_FOR } else { UNKNOWN_FOR };
+        if since.elapsed() < patience || !health.synced {
             return Err(error.into());
         }
         tracing::warn!(

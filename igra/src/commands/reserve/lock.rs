@@ -24,6 +24,8 @@ use crate::{
 };
 
 const PAUSE: Duration = Duration::from_millis(250);
+/// How long a Kaspa node that has failed once gets to show that it still works.
+const PROBE: Duration = Duration::from_secs(2);
 /// The newest blocks are often reordered, which can undo a lock. So the reserve must stay empty for as long as
 /// Kaspa's consensus allows a block to be delayed.
 const EMPTY_DAA: u64 = 5 * DAA_PER_SECOND;
@@ -106,7 +108,8 @@ impl Lock {
                     progress.doing(format!("{}: connecting again", in_words(&error)));
                     empty_since = None;
                     // A spare may hang, and a race has no time for that while this node still works.
-                    if (fails_again || node.daa_score().await.is_err())
+                    if (fails_again
+                        || !matches!(tokio::time::timeout(PROBE, node.daa_score()).await, Ok(Ok(_))))
                         && let Ok(connected) = nodes.connect().await
                     {
                         mem::replace(node, connected).close().await;

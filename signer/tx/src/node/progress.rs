@@ -17,11 +17,13 @@ const LARGEST_LAG: u64 = 100;
 pub const OTHER_CHAIN: u64 = 36_000;
 
 /// How far the chain has come, according to all nodes that a program has asked. So a spare is taken only if it is ahead.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub struct Progress {
     /// The highest DAA score, and when it was first seen.
     highest: Option<(u64, Duration)>,
     awaits_block: bool,
+    /// The node from which that block is awaited.
+    node: String,
 }
 
 /// Why a synced node is of no use. The text follows the node's name.
@@ -39,7 +41,8 @@ pub enum Lag {
 impl Progress {
     /// A private network may mine only on request, so there a program does not wait for a new block before it begins.
     pub fn on(network: Network) -> Self {
-        Self { highest: None, awaits_block: !matches!(network, Network::Simnet | Network::Devnet) }
+        let awaits_block = !matches!(network, Network::Simnet | Network::Devnet);
+        Self { highest: None, awaits_block, node: String::new() }
     }
 
     /// Whether it is too early to rely on a node. Otherwise every restart would make a stalled one look good.
@@ -48,7 +51,11 @@ impl Progress {
     }
 
     /// Judges the DAA score of a node that says that it is synced. `now` is the time since any fixed moment.
-    pub fn note(&mut self, daa_score: u64, now: Duration) -> Result<(), Lag> {
+    pub fn note(&mut self, node: &str, daa_score: u64, now: Duration) -> Result<(), Lag> {
+        // Two stalled nodes seldom have the same score, and their difference is no new block.
+        if self.awaits_block && self.node != node {
+            (self.node, self.highest) = (node.to_owned(), None);
+        }
         let (highest, since) = *self.highest.get_or_insert((daa_score, now));
         let lag = highest.saturating_sub(daa_score);
         if daa_score > highest || lag > OTHER_CHAIN {
@@ -74,7 +81,7 @@ mod tests {
     fn after(scores: &[(u64, u64)]) -> Result<(), Lag> {
         let mut progress = Progress::on(Network::Simnet);
         let verdicts =
-            scores.iter().map(|(second, score)| progress.note(*score, Duration::from_secs(*second)));
+            scores.iter().map(|(second, score)| progress.note("a", *score, Duration::from_secs(*second)));
         Vec::from_iter(verdicts).pop().unwrap()
     }
 
@@ -91,7 +98,7 @@ mod tests {
     fn on_a_public_network_a_program_relies_on_a_node_only_after_a_new_block() {
         let mut progress = Progress::on(Network::Mainnet);
         let mut note =
-            |second, score| (progress.note(score, Duration::from_secs(second)), progress.awaits_block());
+            |second, score| (progress.note("a", score, Duration::from_secs(second)), progress.awaits_block());
 
         assert_eq!(
             [note(0, 500), note(4, 500), note(5, 500)],
@@ -99,6 +106,18 @@ mod tests {
         );
         assert_eq!([note(6, 501), note(35, 501)], [(Ok(()), false); 2]);
         assert!(!Progress::on(Network::Simnet).awaits_block());
+    }
+
+    #[test]
+    fn two_stalled_nodes_do_not_vouch_for_each_other() {
+        let mut progress = Progress::on(Network::Mainnet);
+        let notes = [("a", 0, 500), ("a", 5, 500), ("b", 5, 503), ("b", 10, 503)];
+
+        let verdicts =
+            notes.map(|(node, second, score)| progress.note(node, score, Duration::from_secs(second)));
+
+        assert_eq!(verdicts, [Ok(()), Err(Stalled), Ok(()), Err(Stalled)]);
+        assert!(progress.awaits_block());
     }
 
     #[test]
