@@ -40,16 +40,26 @@ fn every_event_is_as_its_program_left_it() {
         let events =
             Vec::from_iter(EVENTS.into_iter().filter(|(id, ..)| member.answers["events"].get(id).is_some()));
         assert_eq!(events.len(), EVENTS.len() - 1, "{release:?}");
-        for (id, state, kas, denial) in events {
+        let accepted_at = |id: &str| member.answers["events"][id]["answer"]["acceptedDaa"].as_u64();
+        let depths = member.config.group().unwrap().depths();
+        let mut tips = Vec::new();
+        for (id, mut state, kas, denial) in events {
             let (old, place) = (&member.answers["events"][id]["answer"], format!("{release:?}: {id}"));
             let session = core.session(&old["event"].as_str().unwrap().parse().unwrap()).expect(&place);
 
             let new = serde_json::to_value(EventAnswer::new(session, &identity)).unwrap();
 
+            let mut old = facts(old);
+            // Without a node, the releases showed the depth 0, and so took `settled` back. It counts from the last block.
+            if let Some(accepted) = accepted_at(id) {
+                let depth = new["depth"].as_u64().expect(&place);
+                state = if id == "settled" && depth >= depths.settled { "settled" } else { state };
+                (old["depth"], old["state"]) = (json!(depth), json!(state));
+                tips.push(accepted + depth);
+            }
             let amount = kas.map(|kas| (kas * 100_000_000).to_string());
             let found = json!([new["state"], new["amountSompi"], new["denial"]["code"]]);
             assert_eq!(found, json!([state, amount, denial]), "{place}");
-            let mut old = facts(old);
             // Only a running signer has the request of an event that has ended.
             if ["paid", "void"].contains(&state) {
                 old.as_object_mut().unwrap().retain(|field, _| !OF_THE_REQUEST.contains(&field.as_str()));
@@ -62,6 +72,12 @@ fn every_event_is_as_its_program_left_it() {
             }
             frozen::assert_kept(&old, &new, &place);
         }
+        tips.dedup();
+        let last_payment = accepted_at("settled").unwrap();
+        assert!(
+            matches!(tips[..], [tip] if (last_payment..last_payment + depths.final_).contains(&tip)),
+            "{tips:?}"
+        );
     }
 }
 
