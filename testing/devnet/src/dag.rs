@@ -17,7 +17,7 @@ use tokio::{
 use crate::{
     Flow, Link, Node, NodeOptions,
     miner::{Filling, give, make_block, simnet_address},
-    reorg::raw,
+    reorg::{blocks_after, raw},
     up::fresh_address,
 };
 
@@ -47,7 +47,7 @@ pub(crate) struct Peer {
     pub rpc: Link,
     /// The link through which the node exchanges blocks and transactions with the hub.
     pub p2p: Arc<Link>,
-    /// At most one task, which ends a fault of that link.
+    /// At most one task, which hands the node blocks.
     healing: JoinSet<()>,
 }
 
@@ -81,13 +81,30 @@ impl Dag {
         node.dial(p2p.address()).await
     }
 
-    /// Lets a node catch up, and then opens its link to the hub.
-    pub(crate) fn heal(&mut self, peer: usize) {
+    /// Gives a node all headers, and then their blocks slowly, until [`Dag::heal`]. A real download passes through the same
+    /// states, but with a short chain too quickly for a signer to meet them.
+    pub(crate) fn trickle(&mut self, peer: usize) {
+        let Peer { node, healing, .. } = &mut self.peers[peer];
+        let (node, hub) = (node.handle(), self.hub.handle());
+        healing.spawn(async move {
+            let mut result = node.learn_headers_of(&hub).await;
+            while result.is_ok() {
+                result = hand_over(&node, &hub, 2 * BLOCK_INTERVAL).await;
+            }
+            tracing::warn!(?result, "a node gets no more blocks");
+        });
+    }
+
+    /// Lets a node catch up, and then opens its link to the hub. It does so again if the node does not follow by itself.
+    pub(crate) async fn heal(&mut self, peer: usize) {
         let Peer { node, p2p, healing, .. } = &mut self.peers[peer];
+        healing.shutdown().await;
         let (node, p2p, hub) = (node.handle(), p2p.clone(), self.hub.handle());
         healing.spawn(async move {
-            while let Err(error) = catch_up(&node, &p2p, &hub).await {
-                tracing::warn!(error = %format!("{error:#}"), "a node could not catch up");
+            loop {
+                if let Err(error) = keep_in_step(&node, &p2p, &hub).await {
+                    tracing::warn!(error = %format!("{error:#}"), "a node could not catch up");
+                }
                 sleep(Duration::from_secs(1)).await;
             }
         });
@@ -124,25 +141,38 @@ impl Dag {
 
 /// Hands a node the blocks that it lacks. By itself it would fetch them backwards, in quadratic time, and an unoptimised
 /// one never gets there.
-async fn catch_up(node: &Node, p2p: &Link, hub: &Node) -> anyhow::Result<()> {
+async fn keep_in_step(node: &Node, p2p: &Link, hub: &Node) -> anyhow::Result<()> {
+    if p2p.flow() == Flow::OPEN {
+        if node.daa_score().await? + 2 * IN_STEP >= hub.daa_score().await? {
+            return Ok(());
+        }
+        let peers = node.rpc().await?.get_connected_peer_info().await?.peer_info.len();
+        tracing::warn!(peers, "a node without a fault has fallen behind");
+    }
     p2p.set(Flow::Cut);
-    let (own, hubs) = (node.rpc().await?, hub.rpc().await?);
     while node.daa_score().await? + IN_STEP / 2 < hub.daa_score().await? {
-        let mut shared = own.get_sink().await?.sink;
-        while hubs.get_block(shared, false).await.is_err() {
-            let data = own.get_block(shared, false).await?.verbose_data;
-            shared = data.context("the node shows no parent")?.selected_parent_hash;
-        }
-        let mut blocks = hubs.get_blocks(Some(shared), true, true).await?.blocks.split_off(1);
-        // Parents have less work than their children.
-        blocks.sort_by_key(|block| block.header.blue_work);
-        for block in blocks {
-            give(&*own, raw(block)?).await?;
-        }
+        hand_over(node, hub, Duration::ZERO).await?;
     }
     p2p.set(Flow::OPEN);
     // By itself, a node redials a lost peer only after minutes.
     node.connect_to(p2p.address()).await
+}
+
+/// Gives a node the next few hundred blocks of the hub, with a pause after each.
+async fn hand_over(node: &Node, hub: &Node, pause: Duration) -> anyhow::Result<()> {
+    let (own, hubs) = (node.rpc().await?, hub.rpc().await?);
+    let mut shared = own.get_sink().await?.sink;
+    while hubs.get_block(shared, false).await.is_err() {
+        let data = own.get_block(shared, false).await?.verbose_data;
+        shared = data.context("the node shows no parent")?.selected_parent_hash;
+    }
+    for block in blocks_after(&*hubs, shared, true).await? {
+        give(&*own, raw(block)?).await?;
+        if !pause.is_zero() {
+            sleep(pause).await;
+        }
+    }
+    Ok(())
 }
 
 /// Finds blocks at random times on random nodes.

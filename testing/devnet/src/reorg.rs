@@ -141,6 +141,17 @@ pub(crate) async fn copy_without(
     }
 }
 
+/// The next few hundred blocks that are not in the past of `low`, parents first.
+pub(crate) async fn blocks_after(
+    rpc: &dyn RpcApi,
+    low: Hash,
+    with_transactions: bool,
+) -> anyhow::Result<Vec<RpcBlock>> {
+    let mut blocks = rpc.get_blocks(Some(low), true, with_transactions).await?.blocks.split_off(1);
+    blocks.sort_by_key(|block| block.header.blue_work);
+    Ok(blocks)
+}
+
 async fn work_of(rpc: &dyn RpcApi) -> anyhow::Result<BlueWorkType> {
     let sink = rpc.get_sink().await?.sink;
     Ok(rpc.get_block(sink, false).await?.header.blue_work)

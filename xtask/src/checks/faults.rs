@@ -14,9 +14,9 @@ use crate::{
     released, workspace,
 };
 
-/// A node syncs again, two nodes stall beside good spares, and a node is cut off while its spare is stalled.
+/// A node is cut off while its spare is stalled, a node catches up, and two nodes stall beside good spares.
 const FAILOVER: &str =
-    "40-90:resync:delta,110-210:stall:alpha,110-210:stall:beta,240-350:stall:gamma,250-265:cut:alpha";
+    "10-130:stall:gamma,20-35:cut:alpha,160-220:catch-up:delta,240-300:stall:alpha,240-300:stall:beta";
 
 /// A release that breaks one promise in each of these three situations.
 const RELEASE: &str = "1ba75f5d";

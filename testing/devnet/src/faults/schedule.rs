@@ -26,6 +26,8 @@ pub(super) enum Kind {
     Lag,
     /// The node loses its blocks, and fetches them slowly until the fault ends.
     Resync,
+    /// The same, but it gets all headers at once, and then only a few blocks a second.
+    CatchUp,
 }
 
 /// One fault, with the seconds of its beginning and its end.
@@ -98,7 +100,7 @@ impl Planned {
         let part = |fault: &Self| match fault.kind {
             Kind::Kill | Kind::LoseDisk => "signer",
             Kind::Cut | Kind::Mute => "rpc",
-            Kind::Stall | Kind::Lag | Kind::Resync => "p2p",
+            Kind::Stall | Kind::Lag | Kind::Resync | Kind::CatchUp => "p2p",
         };
         (self.member, part(self)) == (other.member, part(other))
             && self.from <= other.to

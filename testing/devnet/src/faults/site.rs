@@ -94,9 +94,13 @@ impl Site {
             Kind::LoseDisk => return self.lose_disk(member).await,
             Kind::Cut => self.dag.peers[member].rpc.set(during(Flow::Cut)),
             Kind::Mute => self.dag.peers[member].rpc.set(during(Flow::Held)),
-            Kind::Stall | Kind::Lag | Kind::Resync if !begins => self.dag.heal(member),
+            Kind::Stall | Kind::Lag | Kind::Resync | Kind::CatchUp if !begins => self.dag.heal(member).await,
             Kind::Stall => self.dag.disturb(member, Flow::Held).await?,
             Kind::Lag => self.dag.disturb(member, SLOW).await?,
+            Kind::CatchUp => {
+                self.dag.empty(member).await?;
+                self.dag.trickle(member);
+            }
             Kind::Resync => {
                 self.dag.empty(member).await?;
                 self.dag.disturb(member, SLOW).await?;

@@ -11,7 +11,7 @@ use anyhow::{Context, bail};
 use tokio::time::sleep;
 
 use super::{Node, NodeOptions};
-use crate::reorg::{copy_without, refuse_forgotten};
+use crate::reorg::{blocks_after, copy_without, refuse_forgotten};
 
 const CONNECTED_WITHIN: Duration = Duration::from_secs(20);
 
@@ -28,13 +28,19 @@ impl Node {
         Ok(node)
     }
 
-    /// Gives this node the headers of another one's first few hundred blocks. A node that catches up has headers before
-    /// it has their blocks.
+    /// Gives this node the headers of another one's blocks. A node that catches up has headers before it has their blocks.
     pub async fn learn_headers_of(&self, other: &Self) -> anyhow::Result<()> {
         let (rpc, daemon) = (other.rpc().await?, self.inner.daemon.lock().await);
-        let first = rpc.get_block_dag_info().await?.pruning_point_hash;
-        for block in rpc.get_blocks(Some(first), true, false).await?.blocks {
-            daemon.as_ref().context("the node is stopped")?.insert_header(block.header.try_into()?).await?;
+        let daemon = daemon.as_ref().context("the node is stopped")?;
+        let dag = rpc.get_block_dag_info().await?;
+        let (mut low, mut has_sink) = (dag.pruning_point_hash, false);
+        while !has_sink {
+            let blocks = blocks_after(&*rpc, low, false).await?;
+            low = blocks.last().map_or(dag.sink, |block| block.header.hash);
+            has_sink = low == dag.sink || blocks.iter().any(|block| block.header.hash == dag.sink);
+            for block in blocks {
+                daemon.insert_header(block.header.try_into()?).await?;
+            }
         }
         Ok(())
     }
