@@ -8,7 +8,7 @@ use serde_json::Value;
 use super::{client::Client, site::Site};
 use crate::ApiClient;
 
-/// A member with a new disk lacks these fields of earlier requests.
+/// A member with a new disk lacks these fields of earlier requests, and the recipient of those that are void.
 const NOT_ON_CHAIN: [&str; 3] = ["source", "id", "memo"];
 
 /// The first difference. There is one as long as a transaction of the group is not final.
@@ -79,6 +79,9 @@ async fn read(api: &ApiClient) -> anyhow::Result<(Vec<Value>, Value)> {
         if page["more"] != true {
             for item in items.iter_mut().filter_map(Value::as_object_mut) {
                 item.retain(|field, _| !NOT_ON_CHAIN.contains(&field.as_str()));
+                if item["kind"] == "void" {
+                    item.remove("recipient");
+                }
             }
             return Ok((items, page["balanceSompi"].clone()));
         }
