@@ -1,0 +1,146 @@
+//! Finds the block after which reading begins: at a first start, and when no node knows the cursor any more.
+
+use std::time::{Duration, Instant};
+
+use igra_core::{ChainUpdate, UnixSeconds};
+use igra_tx::{kaspa, node::Lag};
+use kaspa_consensus_core::Hash;
+use kaspa_grpc_client::GrpcClient;
+use kaspa_rpc_core::{GetBlockDagInfoResponse, api::rpc::RpcApi};
+
+use super::{Next, Stop, Watch, update_at};
+use crate::{
+    chain::{
+        NodeError, NodeHealth, Refusal, accepted,
+        birthday::{self, Skipped},
+        clock::shows_time,
+        history::History,
+        lagging::Known,
+        pages::Pages,
+        place::Place,
+        purpose::Purpose,
+        rpc::Line,
+        witness::Witnessed,
+    },
+    date::{time, utc_now},
+};
+
+const LIMIT: Duration = Duration::from_secs(5);
+
+/// How long nodes may be past our place on the chain without knowing it, before we take a new one. Meanwhile the other
+/// nodes are asked, which may remember more.
+const UNKNOWN_FOR: Duration = Duration::from_secs(10);
+
+/// The same if a node has pruned our place and there is another node. The blocks in between would be lost for good, and the
+/// signer is a day behind anyway.
+const PRUNED_FOR: Duration = Duration::from_secs(300);
+
+impl Watch {
+    /// Begins where the node's memory begins, once the node is synced. So the loop hears all that the node knows about
+    /// the group. If the group has spent a coin before, an empty store has forgotten something. Only a new group skips
+    /// blocks: see [`birthday`].
+    pub(super) async fn first_start(&mut self, line: &Line, health: &NodeHealth) -> Result<Next, Stop> {
+        if !health.synced {
+            return Ok(Next::WhenSynced);
+        }
+        let Some((from, born)) = self.skipped.zip(self.born) else {
+            let info = dag_info(line).await?;
+            self.await_birthday(line, info.sink).await?;
+            let place = accepted::place_of(line, info.pruning_point_hash).await?;
+            let may_skip = !self.has_predecessor && self.is_before_birthday(&place);
+            let skips = may_skip && self.coins.are_none(line).await?;
+            self.history = Some(History::after(place.daa_score));
+            if !skips {
+                return self.take_place(place, health, false).await;
+            }
+            self.skipped = Some(place);
+            return Ok(Next::Now);
+        };
+        let skipped = birthday::skip(line, from, born).await.inspect_err(|error| {
+            // The node has pruned the block meanwhile, or it is another node.
+            self.skipped.take_if(|_| error.refusal() == Some(Refusal::UnknownBlock));
+        })?;
+        let (Skipped::Partly(place) | Skipped::All(place)) = skipped;
+        self.skipped = Some(place);
+        if let Some(history) = &mut self.history {
+            history.add(0, place.daa_score, health.virtual_daa);
+        }
+        match skipped {
+            Skipped::Partly(_) => Ok(Next::Now),
+            Skipped::All(_) => self.take_place(place, health, false).await,
+        }
+    }
+
+    /// The node does not know the cursor. Either it is behind, or it has pruned the block, or the block was never on
+    /// its chain. In the last two cases, reading begins anew where the node's memory begins.
+    pub(super) async fn lost_place(
+        &mut self,
+        line: &Line,
+        health: &NodeHealth,
+        error: NodeError,
+    ) -> Result<Next, Stop> {
+        let info = dag_info(line).await?;
+        let mut place = accepted::place_of(line, info.pruning_point_hash).await?;
+        let known = Known { from: place.daa_score, to: health.virtual_daa, synced: health.synced };
+        if self.cursor_daa.is_some_and(|cursor| known.lags_behind(cursor)) && self.cursor != Some(place.block)
+        {
+            return Err(line.lagging(Lag::Behind).into());
+        }
+        let since = *self.unknown_since.get_or_insert_with(Instant::now);
+        let is_pruned = self.cursor_daa.is_none_or(|cursor| cursor < known.from);
+        let has_spare = self.node.lines(Purpose::Chain).len() > 1;
+        let patience = if is_pruned && has_spare { PRUNED_FOR } else { UNKNOWN_FOR };
+        if since.elapsed() < patience || !health.synced {
+            return Err(error.into());
+        }
+        tracing::warn!(
+            %error,
+            "the Kaspa node does not know the signer's last block; starting again from the blocks that it still has"
+        );
+        // If the node cannot tell what came after the beginning of its memory, its last block is taken instead.
+        if self.began_at == Some(place.block) && self.cursor == Some(place.block) {
+            place = accepted::place_of(line, info.sink).await?;
+        }
+        self.history = Some(History::after(place.daa_score));
+        self.take_place(place, health, true).await
+    }
+
+    /// Tells the loop that reading begins after this block. Unless it is the chain's first one, earlier blocks are
+    /// missing. If the signer had a place before, it says `restarted`, and the core must learn from its peers what is
+    /// missing.
+    async fn take_place(&mut self, place: Place, health: &NodeHealth, restarted: bool) -> Result<Next, Stop> {
+        let gapless = accepted::hash(&place.block) == kaspa::params(self.network).genesis.hash;
+        let has_skipped = self.skipped.take().is_some();
+        let since_birthday = gapless || has_skipped || self.is_before_birthday(&place);
+        let (daa_score, virtual_daa) = (place.daa_score, health.virtual_daa);
+        tracing::info!(block = %place.block, daa_score, gapless, since_birthday, virtual_daa, "beginning to read the chain");
+        (self.began_at, self.pages) = (Some(place.block), Pages::default());
+        self.coins.forget();
+        if !since_birthday {
+            (self.witness.tell)(Witnessed::Unread { to: place });
+        }
+        let update = ChainUpdate { restarted, gapless, since_birthday, ..update_at(place, virtual_daa) };
+        self.tell_chain(place, update).await?;
+        Ok(Next::Now)
+    }
+
+    async fn await_birthday(&self, line: &Line, sink: Hash) -> Result<(), NodeError> {
+        let Some(born) = self.born else { return Ok(()) };
+        let now =
+            if shows_time(self.network) { accepted::place_of(line, sink).await?.made } else { utc_now() };
+        if birthday::is_before_reading_begins(now, born) {
+            let until = time(UnixSeconds(born.0.saturating_sub(birthday::READ_BEFORE)));
+            return Err(NodeError::KeyFromFuture { until });
+        }
+        Ok(())
+    }
+
+    fn is_before_birthday(&self, place: &Place) -> bool {
+        self.born.is_some_and(|born| birthday::is_surely_before_key(place, born))
+    }
+}
+
+async fn dag_info(line: &Line) -> Result<GetBlockDagInfoResponse, NodeError> {
+    let call = |client: GrpcClient| async move { client.get_block_dag_info().await };
+    line.ask("get_block_dag_info", LIMIT, call).await
+}
