@@ -9,7 +9,7 @@ use igra_group::Group;
 
 use crate::{
     ChainView, Coin, EventKey, FeeLimits, LEAST_CONSOLIDATED, MAX_CHANGE, MAX_INPUTS, MAX_PAYMENTS, MAX_POOL,
-    Masses, Output, Payment, Proposal, ProposalKind, Script,
+    Masses, NARROW_CHANGE, Output, Payment, Proposal, ProposalKind, Script,
     exit::{self, IdPrefix},
     payload,
 };
@@ -154,7 +154,7 @@ fn check_outputs(
     let (found, due) = (proposal.outputs.len(), payments.len());
     let fits = match proposal.kind {
         ProposalKind::Pay => due..=due + MAX_CHANGE,
-        ProposalKind::Consolidate | ProposalKind::Sweep => 1..=MAX_CHANGE,
+        ProposalKind::Consolidate | ProposalKind::Sweep => 1..=NARROW_CHANGE,
         ProposalKind::Void | ProposalKind::Migrate => 1..=1,
     };
     if !fits.contains(&found) {

@@ -1,22 +1,23 @@
 //! Divides the change into several coins, as long as the group has few. Change can be spent only once it is deep
 //! enough, so a group with one coin could not pay anything while a payment is under way.
 
-use igra_group::{Group, Sompi};
+use igra_group::{Group, SOMPI_PER_KAS, Sompi};
 
 use crate::{ChainView, FeeLimits, MAX_CHANGE, Proposal, ProposalKind, Script, exit, fee::settle};
 
 /// A member refuses change in several parts once the wallet has so many UTXOs of their size.
 pub const MAX_POOL: usize = 2_048;
 
+/// The most parts of a sweep or a consolidation, and the most that members of versions 0.1 and 0.2 approve for a payment.
+pub const NARROW_CHANGE: usize = 4;
+
+// Further parts must be this large. The storage mass of smaller ones would make the transaction costly on a busy network.
+const LEAST_WIDE_PART: u64 = 25 * SOMPI_PER_KAS;
+
 // A coin is large if it can pay this many times as much as the transaction. Smaller parts would soon be worth nothing.
 const TIMES_LARGER: u64 = 4;
 
-/// Returns the proposal with its change in up to [`MAX_CHANGE`] equal coins, so that the group comes to have about
-/// `coins` large ones. It does not get more of them, even if it divides all its large coins at the same time. Each part
-/// is large too.
-///
-/// The proposal stays as it is if its change is too small, or if a limit does not allow more outputs. Voids, migrations
-/// and exits are never divided.
+/// The same as [`divide_change_up_to`] with the four parts that members of every version approve.
 pub fn divide_change(
     group: &Group,
     view: &ChainView,
@@ -24,25 +25,46 @@ pub fn divide_change(
     limits: &FeeLimits,
     coins: usize,
 ) -> Proposal {
-    let parts = parts(group, view, &proposal, limits, coins);
-    let Some(change) = proposal.outputs.last().filter(|_| parts > 1) else { return proposal };
-    let mut divided = proposal.clone();
-    divided.outputs.extend(vec![change.clone(); parts - 1]);
-    settle(group, divided, view.fee_rate, limits).unwrap_or(proposal)
+    divide_change_up_to(group, view, proposal, limits, coins, NARROW_CHANGE)
+}
+
+/// Returns the proposal with its change in up to `most` equal coins, and never more than [`MAX_CHANGE`], so that the
+/// group comes to have about `coins` large ones. It does not get more of them, even if it divides all its large coins at
+/// the same time. Each part is large too.
+///
+/// There are fewer parts if the change is too small, or if a limit does not allow more outputs. Voids, migrations and
+/// exits are never divided.
+pub fn divide_change_up_to(
+    group: &Group,
+    view: &ChainView,
+    proposal: Proposal,
+    limits: &FeeLimits,
+    coins: usize,
+    most: usize,
+) -> Proposal {
+    let Some(change) = proposal.outputs.last() else { return proposal };
+    let divided = (2..=parts(group, view, &proposal, limits, coins).min(most)).rev().find_map(|parts| {
+        let mut divided = proposal.clone();
+        divided.outputs.extend(vec![change.clone(); parts - 1]);
+        settle(group, divided, view.fee_rate, limits).ok()
+    });
+    divided.unwrap_or(proposal)
 }
 
 fn parts(group: &Group, view: &ChainView, proposal: &Proposal, limits: &FeeLimits, coins: usize) -> usize {
-    match proposal.kind {
+    let allowed = match proposal.kind {
         ProposalKind::Pay if exit::read(proposal.chain_payload()).is_some() => return 1,
-        ProposalKind::Pay | ProposalKind::Consolidate | ProposalKind::Sweep => {}
+        ProposalKind::Pay => MAX_CHANGE,
+        ProposalKind::Consolidate | ProposalKind::Sweep => NARROW_CHANGE,
         ProposalKind::Void | ProposalKind::Migrate => return 1,
-    }
+    };
     let [change] = proposal.change(group) else { return 1 };
     let payments = proposal.outputs.iter().take(proposal.payment_count());
     let paid = payments.fold(Sompi::ZERO, |sum, payment| sum.saturating_add(payment.amount));
     let least = paid.max(limits.max.saturating_add(group.dust())).max(Sompi(1));
     let large = least.0.saturating_mul(TIMES_LARGER);
-    let possible = usize::try_from(change.amount.0 / large).unwrap_or(usize::MAX).min(MAX_CHANGE);
+    let times = |part: u64| usize::try_from(change.amount.0 / part).unwrap_or(usize::MAX);
+    let possible = times(large).min(times(LEAST_WIDE_PART).max(NARROW_CHANGE)).min(allowed);
     if possible < 2 {
         return 1;
     }

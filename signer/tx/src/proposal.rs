@@ -16,7 +16,7 @@ use crate::{
 };
 
 /// The most coins in which the rest comes home after the payments.
-pub const MAX_CHANGE: usize = 4;
+pub const MAX_CHANGE: usize = 16;
 /// The most coins that one proposal spends.
 pub const MAX_INPUTS: usize = 64;
 

@@ -346,9 +346,13 @@ pub enum Unread {
 }
 
 impl Hello {
-    /// The test of an upgrade builds that version as `0.0.0-was-0.1.0`.
     pub(crate) fn is_version_0_1(&self) -> bool {
-        self.software.split('-').any(|part| part.starts_with("0.1."))
+        self.is_version("0.1.")
+    }
+
+    /// The test of an upgrade builds version 0.1.0 as `0.0.0-was-0.1.0`.
+    pub(crate) fn is_version(&self, start: &str) -> bool {
+        self.software.split('-').any(|part| part.starts_with(start))
     }
 }
 

@@ -14,11 +14,11 @@ fn with_one_coin(internal: InternalRules) -> (Signer, Proposal) {
 }
 
 /// The first payment is accepted, and its change is deep enough.
-fn and_its_change(internal: InternalRules) -> Signer {
+fn and_its_change(internal: InternalRules, parts: usize) -> Signer {
     let (mut signer, first) = with_one_coin(internal);
     signer.accept(1, 95, 101, &[&first]);
     let change = signer.made_by(&first, 95);
-    assert_eq!(change.len(), 4);
+    assert_eq!(change.len(), parts);
     signer.wallet(change);
     signer
 }
@@ -28,7 +28,7 @@ fn after_its_first_payment_a_group_with_one_coin_pays_side_by_side() {
     let (mut signer, _) = with_one_coin(InternalRules::default());
     assert_eq!(signer.take_and_sign(Input::Event(event(2))).proposals(), []);
 
-    let mut signer = and_its_change(InternalRules::default());
+    let mut signer = and_its_change(InternalRules::default(), 16);
     let pay = |id| signer.take_and_sign(Input::Event(event(id))).proposals();
     let proposed: Vec<Proposal> = (3..=6).flat_map(pay).collect();
 
@@ -39,9 +39,9 @@ fn after_its_first_payment_a_group_with_one_coin_pays_side_by_side() {
 #[test]
 fn payments_make_fewer_coins_than_the_policy_consolidates() {
     let rules = |coins| Some(Consolidate { coins, max_sompi_per_gram: 100 });
-    for (consolidate, outputs) in [(None, 5), (rules(100), 5), (rules(16), 3), (rules(8), 2)] {
-        let mut signer = and_its_change(InternalRules { consolidate, ..InternalRules::default() });
+    for (consolidate, parts) in [(None, 16), (rules(100), 16), (rules(16), 8), (rules(8), 4)] {
+        let mut signer = and_its_change(InternalRules { consolidate, ..InternalRules::default() }, parts);
         let next = signer.take_and_sign(Input::Event(event(2))).proposals().remove(0);
-        assert_eq!(next.outputs.len(), outputs);
+        assert_eq!(next.outputs.len(), 2, "the pool is full");
     }
 }

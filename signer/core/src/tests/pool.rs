@@ -12,16 +12,17 @@ use crate::{Consolidate, InternalRules, messages::Hello};
 const DEPOSIT: u64 = 10_000_000 * SOMPI_PER_KAS;
 
 #[test]
-fn after_a_minute_five_payments_a_second_each_get_a_transaction_at_once() {
+fn five_payments_a_second_hardly_wait_after_25_seconds_and_not_at_all_after_35() {
     let dust = [vec![DEPOSIT], vec![3_000_000; 300]].concat();
     for (wallet, down) in [(&[DEPOSIT][..], None), (&[DEPOSIT], Some(0)), (&dust, None)] {
         let mut trio = funded(&policy(), wallet);
         down.into_iter().for_each(|member| trio.kill(member));
-        pay(&mut trio, 5, 60);
+        pay(&mut trio, 5, 25);
 
-        let asked = pay(&mut trio, 5, 15);
+        let asked = pay(&mut trio, 5, 25);
 
-        assert!(longest_wait_ms(&mut trio, &asked) <= 200, "{} UTXOs, {down:?} down", wallet.len());
+        assert!(longest_wait_ms(&mut trio, &asked) <= 500);
+        assert!(longest_wait_ms(&mut trio, &asked[50..]) <= 200, "{} UTXOs, {down:?} down", wallet.len());
         assert!((100..=260).contains(&large_utxos(&trio)), "{}", large_utxos(&trio));
     }
 }
@@ -144,8 +145,27 @@ fn beside_a_member_of_version_0_1_the_pool_stays_as_small_as_that_member_allows(
 }
 
 #[test]
+fn change_has_four_parts_at_most_until_all_members_run_version_0_3() {
+    for (software, parts) in
+        [("0.1.0", 4), ("0.2.0", 4), ("0.0.0-was-0.2.0", 4), ("0.3.0", 16), ("1.0.2", 16)]
+    {
+        let mut trio = funded(&policy(), &[DEPOSIT]);
+        trio.kill(2);
+        for member in &mut trio.members[..2] {
+            member.hear(2, &Message::Hello(Hello { software: software.to_owned(), ..member.hello() }));
+        }
+
+        pay(&mut trio, 1, 1);
+
+        assert_eq!(trio.coins.len(), parts, "{software}");
+    }
+}
+
+#[test]
 fn a_proposer_has_at_most_four_full_batches_waiting_for_signatures() {
     let mut signer = with_queue(0);
+    signer.after(300);
+    signer.after(300);
 
     let first = proposals_within(&mut signer, 100);
 

@@ -2,7 +2,7 @@
 
 use igra_group::Sompi;
 
-use crate::{EventKey, LEAST_CONSOLIDATED, MAX_CHANGE, MAX_INPUTS, MAX_POOL, Outpoint};
+use crate::{EventKey, LEAST_CONSOLIDATED, MAX_CHANGE, MAX_INPUTS, MAX_POOL, NARROW_CHANGE, Outpoint};
 
 /// Why a signer does not approve a proposal.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error, strum::IntoStaticStr)]
@@ -69,7 +69,10 @@ pub enum CheckError {
         needed: u64,
     },
     /// Something is paid that no event asks for, or an event is left out.
-    #[error("{payments} payments need as many outputs and at most {MAX_CHANGE} more, not {found}")]
+    #[error(
+        "{payments} payments need as many outputs and at most {} more, not {found}",
+        if *payments == 0 { NARROW_CHANGE } else { MAX_CHANGE }
+    )]
     OutputCount {
         /// How many events ask for a payment.
         payments: usize,

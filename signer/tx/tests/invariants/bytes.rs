@@ -42,7 +42,7 @@ fn invariant_16_lengths_beyond_the_bounds_are_refused() {
 
     assert_eq!(refused(|p| p.events = vec![p.events[0]; 65]), too_many("events", 64, 65));
     assert_eq!(refused(|p| p.inputs = vec![p.inputs[0].clone(); 65]), too_many("inputs", 64, 65));
-    assert_eq!(refused(|p| p.outputs = vec![p.outputs[0].clone(); 69]), too_many("outputs", 68, 69));
+    assert_eq!(refused(|p| p.outputs = vec![p.outputs[0].clone(); 81]), too_many("outputs", 80, 81));
     assert_eq!(refused(|p| p.payload = vec![0; 2_537]), too_many("bytes of payload", 2_536, 2_537));
     assert_eq!(refused(|p| p.outputs[0].script.bytes = vec![0; 36]), too_many("bytes in one script", 35, 36));
     assert_eq!(refused(|p| p.inputs[0].script.bytes = vec![0; 36]), too_many("bytes in one script", 35, 36));

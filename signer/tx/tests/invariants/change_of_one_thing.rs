@@ -62,7 +62,7 @@ const CHANGES: &[Row] = &[
         |p| p.outputs.push(Output { script: recipient(9), amount: Sompi(KAS) }),
         "strange-change",
     ),
-    ("change in five", |p| p.outputs.extend(vec![p.outputs[2].clone(); 4]), "output-count"),
+    ("change in seventeen", |p| p.outputs.extend(vec![p.outputs[2].clone(); 16]), "output-count"),
     ("change twice", |p| p.outputs.push(p.outputs[2].clone()), "overspent"),
     ("change in uneven parts", |p| divide(p, KAS), "uneven-change"),
     ("dust for a part of the change", |p| divide(p, 1_999_999), "dust-change"),

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use igra_group::Sompi;
 use igra_tx::{
-    ChainView, CheckError, Coin, Draft, FeeLimits, FeeRate, MAX_CHANGE, MAX_POOL, Masses, Outpoint, Proposal,
-    Purpose, Terms, divide_change, fee_rate, raise_fee,
+    ChainView, CheckError, Coin, Draft, FeeLimits, FeeRate, MAX_CHANGE, MAX_POOL, Masses, NARROW_CHANGE,
+    Outpoint, Proposal, Purpose, Terms, divide_change, divide_change_up_to, fee_rate, raise_fee,
 };
 
 use crate::fixture::{KAS, Keyed, LIMITS, check, draft, keyed, payment, recipient, view_of};
@@ -38,7 +38,7 @@ fn the_change_of_a_single_coin_comes_home_in_equal_parts() {
     let view = keyed.view(&[1_000 * KAS]);
     let proposal = divided(&keyed, &view, 1, &LIMITS);
     let [paid, parts @ ..] = &amounts(&proposal)[..] else { panic!("{proposal:?}") };
-    assert_eq!((*paid, parts.len()), (KAS, MAX_CHANGE));
+    assert_eq!((*paid, parts.len()), (KAS, NARROW_CHANGE));
     assert!(parts.iter().all(|part| part.abs_diff(parts[0]) < 4), "{parts:?}");
     assert_eq!(proposal.fee(), Some(Masses::of(&keyed.group, &proposal).unwrap().minimum_fee()));
     assert_eq!(check(&keyed.group, &view, &proposal, &[payment(1, KAS)], &LIMITS), Ok(()));
@@ -82,7 +82,7 @@ fn small_coins_do_not_count() {
     let mut amounts = vec![KAS; 30];
     amounts.push(1_000 * KAS);
     let proposal = divided(&keyed, &keyed.view(&amounts), 1, &LIMITS);
-    assert_eq!(proposal.change(&keyed.group).len(), MAX_CHANGE);
+    assert_eq!(proposal.change(&keyed.group).len(), NARROW_CHANGE);
 }
 
 #[test]
@@ -92,6 +92,45 @@ fn change_is_not_divided_if_a_limit_forbids_the_fee_for_more_outputs() {
     let whole = draft(&keyed.group, &view, &[payment(1, KAS)], &LIMITS, &BTreeSet::new(), &[]).unwrap();
     let tight = FeeLimits { max: whole.fee().unwrap(), ..LIMITS };
     assert_eq!(divided(&keyed, &view, 1, &tight), whole);
+}
+
+#[test]
+fn change_has_as_many_parts_as_the_caller_and_the_fee_limit_allow() {
+    let keyed = keyed(2, 3);
+    let (view, due) = (keyed.view(&[1_000 * KAS]), [payment(1, KAS)]);
+    let up_to = |most: usize, limits: &FeeLimits| {
+        let drafted = draft(&keyed.group, &view, &due, limits, &BTreeSet::new(), &[]).unwrap();
+        let proposal = divide_change_up_to(&keyed.group, &view, drafted, limits, MAX_POOL, most);
+        assert_eq!(check(&keyed.group, &view, &proposal, &due, limits), Ok(()));
+        proposal
+    };
+    let parts = |proposal: Proposal| proposal.change(&keyed.group).len();
+    assert_eq!([0, 1, 7, 16, 99].map(|most| parts(up_to(most, &LIMITS))), [1, 1, 7, 16, MAX_CHANGE]);
+    let tight = FeeLimits { max: up_to(7, &LIMITS).fee().unwrap(), ..LIMITS };
+    assert_eq!(parts(up_to(MAX_CHANGE, &tight)), 7);
+}
+
+#[test]
+fn more_than_four_parts_add_no_costly_storage_mass() {
+    let keyed = keyed(2, 3);
+    for (kas, parts) in [(80, 4), (127, 5), (402, 16)] {
+        let view = keyed.view(&[kas * KAS]);
+        let drafted = draft(&keyed.group, &view, &[payment(1, KAS)], &LIMITS, &BTreeSet::new(), &[]).unwrap();
+        let proposal = divide_change_up_to(&keyed.group, &view, drafted, &LIMITS, MAX_POOL, MAX_CHANGE);
+        assert_eq!(proposal.change(&keyed.group).len(), parts, "{kas} KAS");
+    }
+}
+
+#[test]
+fn a_consolidation_always_leaves_fewer_coins() {
+    let keyed = keyed(2, 3);
+    let view = keyed.view(&[1_000 * KAS; 8]);
+    let drafted = igra_tx::draft(&keyed.group, &view, &Draft::new(Purpose::Consolidate, &LIMITS)).unwrap();
+    let mut proposal = divide_change_up_to(&keyed.group, &view, drafted, &LIMITS, MAX_POOL, MAX_CHANGE);
+    assert_eq!(check(&keyed.group, &view, &proposal, &[], &LIMITS), Ok(()));
+    proposal.outputs.push(proposal.outputs[1].clone());
+    let refused = check(&keyed.group, &view, &proposal, &[], &LIMITS);
+    assert_eq!(refused, Err(CheckError::OutputCount { payments: 0, found: 5 }));
 }
 
 #[test]
@@ -118,7 +157,7 @@ fn a_sweep_comes_home_in_parts_and_voids_and_migrations_do_not() {
         assert_eq!(igra_tx::check(&keyed.group, &view, &proposal, &terms), Ok(()));
         proposal.outputs.len()
     });
-    assert_eq!(outputs, [MAX_CHANGE, 1, 1]);
+    assert_eq!(outputs, [NARROW_CHANGE, 1, 1]);
 }
 
 #[test]

@@ -4,7 +4,7 @@
 //! transaction for each UTXO in a cycle, so payments split their change while the pool is too small, and spend an extra
 //! UTXO while it is too large.
 
-use igra_tx::{MAX_INPUTS, MAX_POOL};
+use igra_tx::{MAX_CHANGE, MAX_INPUTS, MAX_POOL, NARROW_CHANGE};
 
 use crate::{facts::Facts, parts::policy::spending::DAA_PER_SECOND, prelude::*};
 
@@ -26,7 +26,9 @@ impl<R: Rules> Facts<'_, R> {
 
     /// Splits the change of a draft if the pool is too small.
     pub(crate) fn grow_pool(&self, draft: Proposal) -> Proposal {
-        self.chain.divide_change(&self.setup.group, draft, &self.policy.fee, self.pool_target())
+        let is_upgraded = self.peers.with_version_0_3() + 1 == self.setup.members();
+        let most = if is_upgraded { MAX_CHANGE } else { NARROW_CHANGE };
+        self.chain.divide_change(&self.setup.group, draft, &self.policy.fee, self.pool_target(), most)
     }
 
     /// Adds an input to a new payment if the pool is too large. It leaves as many UTXOs as one transaction can spend.

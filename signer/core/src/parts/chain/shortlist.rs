@@ -82,20 +82,21 @@ impl Chain {
         igra_tx::absorb_surplus(group, &self.view_of(older_half(sample)), payment, limits, avoid, 0)
     }
 
-    /// See [`igra_tx::divide_change`]. The result is the same for a wallet of any size.
+    /// See [`igra_tx::divide_change_up_to`]. The result is the same for a wallet of any size.
     pub(crate) fn divide_change(
         &self,
         group: &Group,
         draft: Proposal,
         limits: &FeeLimits,
         target: usize,
+        most: usize,
     ) -> Proposal {
         if !self.is_large() {
-            return igra_tx::divide_change(group, &self.view, draft, limits, target);
+            return igra_tx::divide_change_up_to(group, &self.view, draft, limits, target, most);
         }
         // Nothing is divided once half of the target is there, beside the inputs.
         let shortlist = self.view_of(self.largest(Sompi::ZERO).take(target / 2 + draft.inputs.len()));
-        igra_tx::divide_change(group, &shortlist, draft, limits, target)
+        igra_tx::divide_change_up_to(group, &shortlist, draft, limits, target, most)
     }
 
     /// See [`igra_tx::check`]. Beside the inputs, it needs only the coins that are as large as a part of the change.
@@ -196,7 +197,7 @@ fn older_half(mut coins: Vec<&Coin>) -> Vec<&Coin> {
 #[cfg(test)]
 mod tests {
     use igra_group::SOMPI_PER_KAS as KAS;
-    use igra_tx::FeeRate;
+    use igra_tx::{FeeRate, MAX_CHANGE};
     use proptest::{collection::vec, prelude::*};
 
     use super::*;
@@ -227,8 +228,9 @@ mod tests {
             let consolidate = order(Purpose::Consolidate);
             prop_assert_eq!(outputs(chain.draft(&group, &consolidate)), outputs(whole(&consolidate)));
             let payment = whole(&order(Purpose::Pay(&small)))?;
-            let divided = igra_tx::divide_change(&group, &chain.view, payment.clone(), &limits, target);
-            prop_assert_eq!(chain.divide_change(&group, payment, &limits, target), divided);
+            let divided =
+                igra_tx::divide_change_up_to(&group, &chain.view, payment.clone(), &limits, target, MAX_CHANGE);
+            prop_assert_eq!(chain.divide_change(&group, payment, &limits, target, MAX_CHANGE), divided);
         }
 
         #[test]
@@ -260,7 +262,7 @@ mod tests {
         let terms = Terms { payments: &due, exit: None, successor: None, limits: &limits };
         let (small_pool, _) = wallet(&group, &[900 * KAS]);
         let payment = small_pool.draft(&group, &Draft::new(Purpose::Pay(&due), &limits)).unwrap();
-        let divided = small_pool.divide_change(&group, payment, &limits, 64);
+        let divided = small_pool.divide_change(&group, payment, &limits, 64, 4);
         let input = divided.inputs[0].outpoint;
         let part = divided.change(&group)[1].amount.0;
 

@@ -84,9 +84,18 @@ impl Peers {
         self.known.iter().all(|(member, peer)| is_unheard(peer) || self.ability(*member).is_some())
     }
 
+    /// How many members ran version 0.3 or a later one when they were last heard.
+    pub(crate) fn with_version_0_3(&self) -> usize {
+        self.hellos().filter(|hello| !hello.is_version_0_1() && !hello.is_version("0.2.")).count()
+    }
+
+    fn hellos(&self) -> impl Iterator<Item = &Hello> {
+        self.known.values().filter_map(|peer| peer.hello.as_ref())
+    }
+
     /// Whether a member ran version 0.1 when it was last heard.
     pub(crate) fn has_version_0_1(&self) -> bool {
-        self.known.values().filter_map(|peer| peer.hello.as_ref()).any(Hello::is_version_0_1)
+        self.hellos().any(Hello::is_version_0_1)
     }
 
     /// The same for one member.
