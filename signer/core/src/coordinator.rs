@@ -128,6 +128,7 @@ impl<R: Rules> Coordinator<R> {
         if self.chain.sink.is_some() {
             self.readiness.draw_due(&mut self.out);
         }
+        self.turns.follow_blocks(self.events.waiting.len(), &self.setup);
         let (to_recheck, goes_on) = (&self.turns.to_recheck, is_tick || self.events.waiting.len() <= FEW);
         if to_recheck.names_events() || goes_on && !to_recheck.is_idle() || self.facts().batch_is_due() {
             self.review(goes_on);
@@ -148,6 +149,7 @@ impl<R: Rules> Coordinator<R> {
         let has_finals = self.chain.to_judge || self.chain.next_final(self.setup.final_depth()).is_some();
         let deadlines = [
             (has_finals || !self.turns.to_recheck.is_idle()).then_some(now),
+            self.turns.to_recheck.deadline(),
             self.events.announce_by,
             self.facts().has_to_catch_up().then_some(self.peers.catch_up.next),
             self.turns.views.deadline(&self.setup.group, &self.setup.timing),

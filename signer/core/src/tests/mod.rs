@@ -48,6 +48,7 @@ mod promises;
 mod proofs;
 mod proposing;
 mod quarantine;
+mod queues;
 mod raising;
 mod rate_limit;
 mod renaming;

@@ -17,11 +17,16 @@ impl<R: Rules> Facts<'_, R> {
     pub(crate) fn needs_merge(&self) -> bool {
         let pays =
             |tracked: Tracked| (tracked.binds() || tracked.assembled.is_some()) && self.can_succeed(&tracked);
-        let mut unpaid =
-            self.turns.to_merge_for.iter().filter(|event| !self.naming(event).any(pays)).peekable();
         // The wallet may have changed since the events were looked at.
-        let funds = unpaid.peek().map(|_| self.chain.funds_now(&self.setup.group));
-        funds.is_some_and(|funds| unpaid.any(|event| funds.needs_merge_for(self.events.amount_of(event))))
+        let funds = self.turns.to_merge_for.first().map(|_| self.chain.funds_now(&self.setup.group));
+        let Some((funds, at_once)) = funds.and_then(|funds| Some((funds, funds.at_once?))) else {
+            return false;
+        };
+        // While all UTXOs are young change, every waiting payment is listed. Only large ones need a merge.
+        let large = self.turns.to_merge_for.at_least(at_once.soon.saturating_add(Sompi(1)));
+        large
+            .take_while(|(amount, _)| funds.needs_merge_for(*amount))
+            .any(|(_, event)| !self.naming(&event).any(pays))
     }
 
     /// Drafts a batch from the smaller coins if a payment waits for the largest ones and the smaller ones are enough.
@@ -31,7 +36,7 @@ impl<R: Rules> Facts<'_, R> {
         events: &[EventKey],
         avoid: &BTreeSet<Outpoint>,
     ) -> (Vec<EventKey>, Result<Proposal, DraftError>) {
-        if !self.turns.to_merge_for.is_empty() {
+        if self.turns.to_merge_for.first().is_some() {
             let largest = self.chain.largest(Sompi::ZERO).take(MAX_INPUTS).map(|coin| coin.outpoint);
             let drafted = self.draft_batch(events, &largest.chain(avoid.iter().copied()).collect());
             if drafted.1.is_ok() {

@@ -33,7 +33,7 @@ impl<R: Rules> Coordinator<R> {
         self.refresh_tags();
         self.leave_due();
         self.begin_due();
-        self.turns.recheck_all();
+        self.turns.note_block();
     }
 
     pub(crate) fn on_wallet(&mut self, update: WalletUpdate) {
@@ -44,7 +44,7 @@ impl<R: Rules> Coordinator<R> {
         self.turns.recheck_awaiting_change();
         self.outbox.note_fee_rate(self.chain.view.fee_rate, self.setup.now.monotonic);
         self.proposals.keep_refusals_of(&self.chain.view.coins);
-        self.turns.recheck_all();
+        self.turns.note_block();
         self.decide_birth();
         self.leave_due();
         self.begin_due();

@@ -33,6 +33,7 @@ impl<R: Rules> Coordinator<R> {
     }
 
     fn refuse(&mut self, id: ProposalId, view: u64, events: &[EventKey], refusal: Refusal) {
+        self.turns.note_refused(events);
         if !self.proposals.refuse_once(events, (view, id, refusal.code)) {
             return;
         }

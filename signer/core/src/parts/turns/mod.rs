@@ -1,12 +1,14 @@
 //! Knows whose turn it is to propose, and which events need a look.
 
 pub(crate) mod peak;
+pub(crate) mod ranking;
 pub(crate) mod recheck;
 pub(crate) mod views;
 
 use self::{
     peak::Peak,
-    recheck::{FEW, SLICE, Times, ToRecheck},
+    ranking::{Ranking, Times},
+    recheck::{FEW, SLICE, ToRecheck},
     views::Views,
 };
 use crate::prelude::*;
@@ -54,15 +56,17 @@ pub(crate) struct Turns {
     /// The payments that this signer has proposed within the last half of a timeout.
     #[readonly]
     pub latest: Vec<UnderWay>,
-    /// The events that needed a merge of coins, or the result of one, when they were last looked at.
+    /// The events that needed a merge of coins, or the result of one, when they were last looked at, by their amounts.
     #[readonly]
-    pub to_merge_for: BTreeSet<EventKey>,
+    pub to_merge_for: Ranking<Sompi>,
     /// When the last draft of a merge failed, and the obstacle with its remedy if it does not pass by itself.
     #[readonly]
     pub failed_merge: Option<(Millis, Option<String>)>,
     /// Sweeps, migrations, and consolidations that no payment needs wait, because each takes memory until it is final.
     #[readonly]
     pub is_memory_short: bool,
+    /// One event of each proposal that this signer has refused since the last block.
+    refused: BTreeSet<EventKey>,
     /// Waiting events for which this signer could approve or propose something now, by the time since which they wait.
     wanted: Times,
     /// Since when this signer wants a proposal that names no event.
@@ -73,6 +77,21 @@ impl Turns {
     /// Requests a look at all waiting events, after a change that may concern any of them.
     pub(crate) fn recheck_all(&mut self) {
         self.to_recheck.all();
+    }
+
+    /// Requests a look at all waiting events soon, because the node has shown other blocks or coins. Refused proposals are
+    /// judged again at once, because this member's node may only have been a block behind that of their proposer.
+    pub(crate) fn note_block(&mut self) {
+        self.to_recheck.note_block();
+        std::mem::take(&mut self.refused).into_iter().for_each(|event| self.to_recheck.one(event));
+    }
+
+    pub(crate) fn follow_blocks(&mut self, waiting: usize, setup: &Setup<impl Rules>) {
+        self.to_recheck.follow_blocks(waiting, setup);
+    }
+
+    pub(crate) fn note_refused(&mut self, events: &[EventKey]) {
+        self.refused.extend(events.first());
     }
 
     /// Requests a look at one event after a change. If few events wait, all of them are looked at, because they may
@@ -95,7 +114,8 @@ impl Turns {
 
     /// Forgets an event that was accepted, ended or closed.
     pub(crate) fn forget(&mut self, event: EventKey) {
-        self.set_needs_merge(event, false);
+        self.refused.remove(&event);
+        self.set_needs_merge(event, None);
         self.set_awaits_change(event, None);
         self.set_wanted(event, None);
         self.set_unproposed(event, None);
@@ -109,12 +129,8 @@ impl Turns {
         self.unproposed.set(event, ready_at);
     }
 
-    pub(crate) fn set_needs_merge(&mut self, event: EventKey, needs: bool) {
-        if needs {
-            self.to_merge_for.insert(event)
-        } else {
-            self.to_merge_for.remove(&event)
-        };
+    pub(crate) fn set_needs_merge(&mut self, event: EventKey, amount: Option<Sompi>) {
+        self.to_merge_for.set(event, amount);
     }
 
     pub(crate) fn set_awaits_change(&mut self, event: EventKey, since: Option<Millis>) {
@@ -145,7 +161,7 @@ impl Turns {
     pub(crate) fn end_review(&mut self, wants_internal: bool, now: Millis) {
         self.internal_since = wants_internal.then(|| self.internal_since.unwrap_or(now));
         self.views.wait_since(self.wanted.first().into_iter().chain(self.internal_since).min(), now);
-        self.ripening = self.unproposed.after(now);
+        self.ripening = self.unproposed.at_least(now.plus(Millis(1))).next().map(|(at, _)| at);
     }
 
     /// Makes fresh events wait until this payment is signed and the pause is over.

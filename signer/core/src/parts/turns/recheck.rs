@@ -3,6 +3,9 @@
 //! One input looks at a limited number of events, however many wait. The next inputs look at the others, and the
 //! coordinator asks for ticks until none is left. If a pass over all events is requested while one is running, another
 //! one follows it. So every event is looked at after the last change that may concern it.
+//!
+//! Blocks come ten times a second, and seldom change anything for a waiting event. So several blocks share one pass if more
+//! than a few events wait. Otherwise a long queue would take the time that is needed to shorten it.
 
 use crate::prelude::*;
 
@@ -13,6 +16,9 @@ pub(crate) const FEW: usize = 8;
 /// The most events of a pass over all events that one tick looks at, if more than a few wait.
 const PASS_SLICE: usize = 16;
 
+/// The longest time from one pass that blocks have caused to the next one.
+const LONGEST_PAUSE: Millis = Millis(300);
+
 /// The events that still have to be looked at.
 #[derive(Clone, Debug)]
 pub(crate) struct ToRecheck {
@@ -20,21 +26,18 @@ pub(crate) struct ToRecheck {
     /// The next event of the pass over all waiting events, if one is running.
     pass: Option<EventKey>,
     again: bool,
+    /// A block has come since the last pass that blocks caused, and when the next such pass may begin.
+    has_new_block: bool,
+    paused_until: Millis,
     /// Events whose batch this pass has judged already. Judging it again for each of its events would cost 64 times as much.
     judged: BTreeSet<EventKey>,
-}
-
-/// A time for each event, sorted so that the earliest is found quickly.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct Times {
-    of: BTreeMap<EventKey, Millis>,
-    order: BTreeSet<(Millis, EventKey)>,
 }
 
 impl Default for ToRecheck {
     /// After a start, all waiting events have to be looked at.
     fn default() -> Self {
-        Self { events: BTreeSet::new(), pass: Some(FIRST_EVENT), again: false, judged: BTreeSet::new() }
+        let (events, judged, paused_until) = Default::default();
+        Self { events, pass: Some(FIRST_EVENT), again: false, has_new_block: false, paused_until, judged }
     }
 }
 
@@ -52,6 +55,24 @@ impl ToRecheck {
             self.again = true;
         } else {
             self.pass = Some(FIRST_EVENT);
+        }
+    }
+
+    pub(super) fn note_block(&mut self) {
+        self.has_new_block = true;
+    }
+
+    /// When the pass for the latest blocks is due.
+    pub(crate) fn deadline(&self) -> Option<Millis> {
+        self.has_new_block.then_some(self.paused_until)
+    }
+
+    /// Requests that pass if it is due. The pause is much shorter than a view, whose timeout runs while an event seems payable.
+    pub(super) fn follow_blocks(&mut self, waiting: usize, setup: &Setup<impl Rules>) {
+        if self.deadline().is_some_and(|due| waiting <= FEW || due <= setup.now.monotonic) {
+            let pause = LONGEST_PAUSE.min(Millis(setup.timing.view_timeout.0 / 3));
+            (self.has_new_block, self.paused_until) = (false, setup.after(pause));
+            self.all();
         }
     }
 
@@ -87,37 +108,6 @@ impl ToRecheck {
     pub(super) fn one(&mut self, event: EventKey) {
         self.judged.remove(&event);
         self.events.insert(event);
-    }
-}
-
-impl Times {
-    pub(crate) fn set(&mut self, event: EventKey, at: Option<Millis>) {
-        if let Some(before) = self.of.remove(&event) {
-            self.order.remove(&(before, event));
-        }
-        if let Some(at) = at {
-            self.of.insert(event, at);
-            self.order.insert((at, event));
-        }
-    }
-
-    pub(crate) fn first(&self) -> Option<Millis> {
-        self.order.first().map(|(at, _)| *at)
-    }
-
-    /// The first time that is later than `now`.
-    pub(crate) fn after(&self, now: Millis) -> Option<Millis> {
-        let next = Millis(now.0.saturating_add(1));
-        self.order.range((next, FIRST_EVENT)..).next().map(|(at, _)| *at)
-    }
-
-    pub(crate) fn len(&self) -> usize {
-        self.of.len()
-    }
-
-    /// The events, the one with the earliest time first.
-    pub(crate) fn in_order(&self) -> impl Iterator<Item = EventKey> + '_ {
-        self.order.iter().map(|(_, event)| *event)
     }
 }
 
@@ -166,17 +156,5 @@ mod tests {
         let last = *waiting.last().unwrap();
         to_recheck.events.insert(last);
         assert!(to_recheck.take(&waiting, true).contains(&last));
-    }
-
-    #[test]
-    fn the_earliest_time_is_that_of_an_event_that_still_waits() {
-        let (mut times, waiting) = (Times::default(), keys(0..3));
-        for (event, at) in waiting.iter().zip([30, 10, 20]) {
-            times.set(*event, Some(Millis(at)));
-        }
-        let order: Vec<EventKey> = times.in_order().collect();
-        times.set(order[0], None);
-        times.set(order[1], Some(Millis(40)));
-        assert_eq!(times.first(), Some(Millis(30)));
     }
 }

@@ -1,0 +1,64 @@
+//! Keeps events in the order of a value that each one has, so that no step has to look at all of them.
+
+use crate::prelude::*;
+
+/// A time for each event.
+pub(crate) type Times = Ranking<Millis>;
+
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Ranking<V> {
+    of: BTreeMap<EventKey, V>,
+    order: BTreeSet<(V, EventKey)>,
+}
+
+impl<V: Copy + Ord> Ranking<V> {
+    /// None takes the event out.
+    pub(crate) fn set(&mut self, event: EventKey, value: Option<V>) {
+        if self.of.get(&event) == value.as_ref() {
+            return;
+        }
+        if let Some(before) = self.of.remove(&event) {
+            self.order.remove(&(before, event));
+        }
+        if let Some(value) = value {
+            self.of.insert(event, value);
+            self.order.insert((value, event));
+        }
+    }
+
+    pub(crate) fn first(&self) -> Option<V> {
+        self.order.first().map(|(value, _)| *value)
+    }
+
+    /// The events with at least this value, the lowest first.
+    pub(crate) fn at_least(&self, least: V) -> impl Iterator<Item = (V, EventKey)> + '_ {
+        self.order.range((least, FIRST_EVENT)..).copied()
+    }
+
+    pub(crate) fn len(&self) -> usize {
+        self.of.len()
+    }
+
+    /// The events, the one with the lowest value first.
+    pub(crate) fn in_order(&self) -> impl Iterator<Item = EventKey> + '_ {
+        self.order.iter().map(|(_, event)| *event)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_earliest_time_is_that_of_an_event_that_still_waits() {
+        let (mut times, [a, b, c]) =
+            (Times::default(), [1, 2, 3].map(|byte| EventKey::from_bytes([byte; 32])));
+        for (event, at) in
+            [(a, Some(30)), (b, Some(10)), (c, Some(20)), (b, None), (c, Some(40)), (a, Some(30))]
+        {
+            times.set(event, at.map(Millis));
+        }
+        assert_eq!((times.first(), Vec::from_iter(times.in_order())), (Some(Millis(30)), vec![a, c]));
+        assert_eq!(Vec::from_iter(times.at_least(Millis(31))), [(Millis(40), c)]);
+    }
+}
