@@ -20,8 +20,10 @@ pub struct Digest(pub [u8; 32]);
 impl Ord for Digest {
     #[inline]
     fn cmp(&self, other: &Self) -> Ordering {
-        let start = |digest: &Self| digest.0.first_chunk().copied().map(u64::from_be_bytes);
-        start(self).cmp(&start(other)).then_with(|| self.0.cmp(&other.0))
+        let words = |digest: &Self| -> [u64; 4] {
+            std::array::from_fn(|at| u64::from_be_bytes(digest.0.as_chunks().0[at]))
+        };
+        words(self).cmp(&words(other))
     }
 }
 

@@ -57,6 +57,11 @@ impl<'a, R: Rules> Facts<'a, R> {
         open.or_else(unloaded).or_else(ended).or_else(closed).unwrap_or(Stage::Unknown)
     }
 
+    /// Whether a final transaction has paid or voided the event. One with a session is not looked up in the store.
+    pub(crate) fn has_ended(&self, event: &EventKey) -> bool {
+        !self.events.sessions.contains_key(event) && self.archive.has_ended(event)
+    }
+
     /// An accepted transaction, from memory or from the store.
     pub(crate) fn accepted(&self, id: &TransactionId) -> Option<Cow<'a, ChainRecord>> {
         let known = self.chain.accepted.get(id).map(Cow::Borrowed);

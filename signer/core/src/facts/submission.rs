@@ -17,7 +17,7 @@ impl<R: Rules> Facts<'_, R> {
     pub(crate) fn is_open(&self, id: &TransactionId) -> bool {
         let Some(submission) = self.outbox.get(id) else { return false };
         let events = &submission.record.transaction.proposal.events;
-        let waits = |event: &EventKey| self.chain.link(event).is_none() && !self.archive.has_ended(event);
+        let waits = |event: &EventKey| self.chain.link(event).is_none() && !self.has_ended(event);
         !self.chain.accepted.contains_key(id) && events.iter().all(waits)
     }
 

@@ -1,6 +1,6 @@
 //! Looks up ended events and old transactions in the store, so that they take no memory.
 
-use std::{collections::BTreeMap, ops::Bound, sync::Arc};
+use std::{collections::BTreeMap, sync::Arc};
 
 use igra_tx::{EventKey, Outpoint, ProposalId, TransactionId};
 
@@ -25,7 +25,7 @@ const PAGE: usize = 1_000;
 pub(crate) struct Archive {
     journal: Arc<dyn Journal>,
     /// The written rows by family and key. None if the row was deleted.
-    fresh: BTreeMap<(Family, Vec<u8>), Option<Vec<u8>>>,
+    fresh: BTreeMap<Family, BTreeMap<Vec<u8>, Option<Vec<u8>>>>,
 }
 
 impl Default for Archive {
@@ -40,7 +40,7 @@ impl Archive {
     }
 
     pub(crate) fn value(&self, family: Family, key: &[u8]) -> Option<Vec<u8>> {
-        match self.fresh.get(&(family, key.to_vec())) {
+        match self.fresh.get(&family).and_then(|rows| rows.get(key)) {
             Some(fresh) => fresh.clone(),
             None => self.journal.get(family, key),
         }
@@ -63,14 +63,13 @@ impl Archive {
     ) -> Vec<(Vec<u8>, T)> {
         // The next possible key is the same one with a zero byte after it.
         let from = key.map_or(Vec::new(), |key| [key, &[0]].concat());
-        let fresh = (Bound::Included((family, from.clone())), Bound::Unbounded);
-        let fresh = self.fresh.range(fresh).take_while(|((of, _), _)| *of == family);
+        let fresh = self.fresh.get(&family).into_iter().flat_map(|rows| rows.range(from.clone()..));
         let mut kept = 0;
         let needed = fresh.take_while(|(_, value)| {
             kept += usize::from(value.is_some());
             kept <= limit
         });
-        let fresh: Vec<_> = needed.map(|((_, key), value)| (key.clone(), value.clone())).collect();
+        let fresh: Vec<_> = needed.map(|(key, value)| (key.clone(), value.clone())).collect();
         // Each fresh row may delete a stored one, so that many more are read.
         let stored = self.journal.rows_from(family, &from, limit + fresh.len());
         let mut rows: BTreeMap<Vec<u8>, Option<Vec<u8>>> =
@@ -89,14 +88,14 @@ impl Archive {
     }
 
     pub(crate) fn count(&self, family: Family) -> u64 {
-        let fresh = self.fresh.iter().filter(|((of, _), value)| *of == family && value.is_some());
+        let fresh = self.fresh.get(&family).into_iter().flat_map(|rows| rows.values().flatten());
         self.journal.count(family) + fresh.count() as u64
     }
 
     /// Remembers a row that is being written, so that it can be looked up before the journal has it.
     #[must_use = "the row must be written"]
     pub(crate) fn keep(&mut self, row: Row) -> Row {
-        self.fresh.insert((row.family, row.key.clone()), row.value.clone());
+        self.fresh.entry(row.family).or_default().insert(row.key.clone(), row.value.clone());
         row
     }
 

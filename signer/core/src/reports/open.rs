@@ -60,7 +60,7 @@ impl<R: Rules> Coordinator<R> {
             events.count += count;
             events.oldest = events.oldest.min(seen);
         };
-        for (event, session) in &self.events.sessions {
+        for (event, session) in self.events.sessions.iter() {
             while waiting.next_if(|next| *next < event).is_some() {}
             let state = match waiting.next_if_eq(&event) {
                 Some(_) => self.waits_for(session, now),

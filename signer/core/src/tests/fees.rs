@@ -14,7 +14,7 @@ fn an_event_shows_its_fee_from_the_approval_on_and_after_it_has_ended() {
     assert_eq!(fee(&signer, &event), paid);
 
     signer.accept(1, 100, 105, &[&proposal]);
-    assert!(signer.coordinator.events.sessions.is_empty(), "it is only on disk");
+    assert_eq!(signer.coordinator.events.sessions.len(), 0, "it is only on disk");
     assert_eq!(fee(&signer, &event), paid);
 
     signer.take(Input::Chain(tip_at(200)));

@@ -143,7 +143,7 @@ fn closed_without_a_void(invoice: &VerifiedEvent) -> Trio {
     trio.run(1_000);
     trio.skip(8 * 86_400);
     trio.run(8_000);
-    assert!(trio.members.iter().all(|member| member.coordinator.events.sessions.is_empty()));
+    assert!(trio.members.iter().all(|member| member.coordinator.events.sessions.len() == 0));
     assert_eq!(voided(&trio), []);
     trio
 }

@@ -240,7 +240,7 @@ fn a_request_that_may_be_paid_neither_expires_nor_is_voided_until_a_person_calls
     assert_eq!(signer.coordinator.facts().void_reason(&key(&late)), None);
     signer.after(61_000);
 
-    assert!(signer.coordinator.events.sessions.is_empty(), "it takes no memory");
+    assert_eq!(signer.coordinator.events.sessions.len(), 0, "it takes no memory");
     assert_eq!(state(&signer, &late), SessionState::Held);
     unpaid(&mut signer, None, &["old"]);
     assert_eq!(state(&signer, &late), SessionState::Expired);

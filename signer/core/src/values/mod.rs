@@ -3,6 +3,7 @@
 mod audit_head;
 mod denial;
 mod event;
+mod event_map;
 mod halt;
 mod node;
 mod policy;
@@ -18,6 +19,7 @@ mod trouble;
 pub use audit_head::*;
 pub use denial::*;
 pub use event::*;
+pub(crate) use event_map::*;
 pub use halt::*;
 pub use node::*;
 pub use policy::*;

@@ -71,7 +71,9 @@ impl<R: Rules> Facts<'_, R> {
     /// of one event would stop it for all.
     pub(crate) fn next_void(&self, lapsed: &[EventKey]) -> Vec<EventKey> {
         let mut alike: BTreeMap<&BTreeSet<MemberIndex>, Vec<EventKey>> = BTreeMap::new();
-        for (event, round) in lapsed.iter().filter_map(|event| self.proposals.rounds.get_key_value(event)) {
+        for (event, round) in
+            lapsed.iter().filter_map(|event| Some((event, self.proposals.rounds.get(event)?)))
+        {
             alike.entry(&round.lapsed_at).or_default().push(*event);
         }
         let mut events = alike.into_values().max_by_key(Vec::len).unwrap_or_default();

@@ -9,7 +9,8 @@ use crate::{
 impl<R: Rules> Facts<'_, R> {
     /// The state of an event.
     pub(crate) fn state_of(&self, event: &igra_tx::EventKey) -> SessionState {
-        if let Some(tombstone) = self.archive.tombstone(event) {
+        let has_session = self.events.sessions.contains_key(event);
+        if !has_session && let Some(tombstone) = self.archive.tombstone(event) {
             return match tombstone.kind {
                 ProposalKind::Pay => SessionState::Paid,
                 ProposalKind::Void

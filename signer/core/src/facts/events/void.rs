@@ -29,6 +29,18 @@ pub enum VoidReason {
 impl<R: Rules> Facts<'_, R> {
     /// Why this signer would agree to a void of the event.
     pub(crate) fn void_reason(&self, event: &EventKey) -> Option<VoidReason> {
+        self.void_reason_or(event, |event| {
+            let verdict = self.policy.rules.verdict(event, &self.policy.volumes, &[], self.setup.now.utc);
+            matches!(verdict, Verdict::Deny { .. }).then_some(VoidReason::Denied)
+        })
+    }
+
+    /// The same, but `by_policy` decides about a request against which nothing else speaks.
+    fn void_reason_or(
+        &self,
+        event: &EventKey,
+        by_policy: impl FnOnce(&VerifiedEvent) -> Option<VoidReason>,
+    ) -> Option<VoidReason> {
         // A void would say that it was never paid.
         if self.may_be_paid_unseen(event) {
             return None;
@@ -55,10 +67,7 @@ impl<R: Rules> Facts<'_, R> {
         if self.is_split(event) {
             return Some(VoidReason::Contradicted);
         }
-
-        let verdict =
-            self.policy.rules.verdict(&session.event, &self.policy.volumes, &[], self.setup.now.utc);
-        matches!(verdict, Verdict::Deny { .. }).then_some(VoidReason::Denied)
+        by_policy(&session.event)
     }
 
     /// Whether this signer proposes a void by itself. If an approval holds coins and volume for the event, it must be
@@ -76,7 +85,7 @@ impl<R: Rules> Facts<'_, R> {
         if self.is_certified(event, ProposalKind::Void, pays_enough) {
             return false;
         }
-        match self.void_reason(event) {
+        match self.void_reason_or(event, |_| None) {
             Some(VoidReason::Cancelled) => true,
             Some(VoidReason::DeadlinePassed | VoidReason::Contradicted) => {
                 // A stopped payment gets no partials, however many members approved it.

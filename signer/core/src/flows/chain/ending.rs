@@ -102,7 +102,8 @@ impl<R: Rules> Coordinator<R> {
     fn forget_proposal(&mut self, id: &ProposalId) {
         let Some(tracked) = self.facts().tracked(id) else { return };
         let binds = |event: &EventKey| tracked.own.is_some() && !self.archive.has_ended(event);
-        if tracked.events().iter().any(|event| self.events.is_open(event) || binds(event)) {
+        // The events of a transaction end in their order, so the last one nearly always decides.
+        if tracked.events().iter().rev().any(|event| self.events.is_open(event) || binds(event)) {
             return;
         }
         if tracked.assembled.is_some_and(|transaction| self.outbox.forget(&transaction, &mut self.out)) {

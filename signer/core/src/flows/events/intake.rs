@@ -127,7 +127,9 @@ impl<R: Rules> Coordinator<R> {
         if is_known {
             return Err(Ignored::KnownEvent);
         }
-        if matches!(self.facts().stage(&key), Stage::Closed(note) if self.facts().stays_closed(&key, &note)) {
+        let stays_closed =
+            self.archive.closed(&key).is_some_and(|note| self.facts().stays_closed(&key, &note));
+        if stays_closed && matches!(self.facts().stage(&key), Stage::Closed(_)) {
             return Err(Ignored::ClosedEvent);
         }
         let taken = self.on_event(event, Some(from));

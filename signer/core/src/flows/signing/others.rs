@@ -44,7 +44,7 @@ impl<R: Rules> Coordinator<R> {
             return Err(Ignored::Malformed(MessageKind::Approve));
         }
         let internal = approve.events.is_empty();
-        if !internal && approve.events.iter().all(|event| self.archive.has_ended(event)) {
+        if !internal && approve.events.iter().all(|event| self.facts().has_ended(event)) {
             return Err(Ignored::FinalEvent);
         }
         self.place_for(from, &approve)?;

@@ -32,7 +32,7 @@ impl<R: Rules> Coordinator<R> {
             }
             return Err(Ignored::StaleView);
         }
-        if events.iter().any(|event| self.archive.has_ended(event)) {
+        if events.iter().any(|event| self.facts().has_ended(event)) {
             return Err(Ignored::FinalEvent);
         }
         if self.refuse_unloaded(from, id, &proposal)? {

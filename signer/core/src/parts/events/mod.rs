@@ -23,7 +23,7 @@ use crate::prelude::*;
 #[derive(Default)]
 pub(crate) struct Events {
     #[readonly]
-    pub sessions: BTreeMap<EventKey, Session>,
+    pub sessions: EventMap<Session>,
     /// Cancelled events of which there is only a note, each with the time of its cancel. They wait for their void, which
     /// needs nothing but the key.
     #[readonly]

@@ -32,10 +32,9 @@ impl Policy {
     }
 
     fn source(&self, event: &VerifiedEvent) -> Option<Denial> {
-        let listed = self.sources.contains_key(&event.source);
-        let names: Vec<&str> = self.sources.keys().map(|name| name.0.as_str()).collect();
-        (!listed)
-            .then(|| Denial::new(DenialCode::SourceUnknown, "sources", &event.source.0, names.join(", ")))
+        let names = || Vec::from_iter(self.sources.keys().map(|name| name.0.as_str())).join(", ");
+        (!self.sources.contains_key(&event.source))
+            .then(|| Denial::new(DenialCode::SourceUnknown, "sources", &event.source.0, names()))
     }
 
     fn amount(&self, event: &VerifiedEvent) -> Option<Denial> {

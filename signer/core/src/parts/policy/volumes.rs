@@ -19,7 +19,7 @@ const DESTINATION: usize = 768;
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) struct Volumes {
     /// The payments that are neither final nor unloaded.
-    parts: BTreeMap<EventKey, Part>,
+    parts: EventMap<Part>,
     open: Totals,
     /// Those of them that are spent, in the order of the DAA score at which they were accepted.
     spent: BTreeSet<(u64, EventKey)>,
@@ -94,7 +94,7 @@ impl Volumes {
     }
 
     pub(crate) fn reserved(&self, event: &EventKey) -> Option<VolumeEntry> {
-        self.get(event).filter(|entry| entry.state == VolumeState::Reserved)
+        self.parts.get(event).filter(|part| part.state == VolumeState::Reserved).map(Part::entry)
     }
 
     /// `accepted` is the DAA score at which a spent payment was accepted.
@@ -195,8 +195,8 @@ impl Volumes {
         let Self { parts, window_seconds, stored_since, .. } = std::mem::take(self);
         *self =
             Self { since, window_seconds, stored_since, without_destinations, reserves, ..Self::default() };
-        for (event, part) in parts.into_iter().filter(|(_, part)| part.state == VolumeState::Reserved) {
-            self.insert(event, part.entry(), 0);
+        for (event, part) in parts.iter().filter(|(_, part)| part.state == VolumeState::Reserved) {
+            self.insert(*event, part.entry(), 0);
         }
     }
 

@@ -20,9 +20,9 @@ pub(crate) struct Proposals {
     pub by_id: BTreeMap<ProposalId, HeardProposal>,
     pub by_coin: BTreeMap<Outpoint, BTreeSet<ProposalId>>,
     /// Taken from the bodies only. If a peer says that a proposal names an event, that does not count.
-    pub by_event: BTreeMap<EventKey, BTreeSet<ProposalId>>,
+    pub by_event: EventMap<BTreeSet<ProposalId>>,
     /// Each open event has one.
-    pub rounds: BTreeMap<EventKey, Round>,
+    pub rounds: EventMap<Round>,
     pub internal: Round,
     /// How many inputs the proposals that name no event have together.
     pub internal_inputs: usize,
@@ -151,7 +151,10 @@ impl Proposals {
             self.internal_inputs += usize::from(is_new && proposal.events.is_empty());
         }
         for event in &proposal.events {
-            self.by_event.entry(*event).or_default().insert(id);
+            match self.by_event.get_mut(event) {
+                Some(ids) => _ = ids.insert(id),
+                None => self.by_event.insert(*event, BTreeSet::from([id])),
+            }
         }
         self.change(id, |heard| {
             heard.approvals.retain(|_, promise| promise.events == proposal.events);
@@ -166,8 +169,17 @@ impl Proposals {
         if body.events.is_empty() {
             self.internal_inputs -= body.outpoints().len();
         }
-        body.outpoints().into_iter().for_each(|outpoint| unlist(&mut self.by_coin, outpoint, id));
-        body.events.into_iter().for_each(|event| unlist(&mut self.by_event, event, id));
+        let is_emptied = |ids: &mut BTreeSet<ProposalId>| ids.remove(id) && ids.is_empty();
+        for outpoint in body.outpoints() {
+            if self.by_coin.get_mut(&outpoint).is_some_and(is_emptied) {
+                self.by_coin.remove(&outpoint);
+            }
+        }
+        for event in &body.events {
+            if self.by_event.get_mut(event).is_some_and(is_emptied) {
+                self.by_event.remove(event);
+            }
+        }
     }
 
     /// Changes the body or the approvals of a proposal, and lists it under exactly the events that they name.
@@ -197,14 +209,5 @@ impl Proposals {
 
     pub(crate) fn forget_unverified(&mut self) {
         self.unverified.clear();
-    }
-}
-
-fn unlist<K: Ord>(lists: &mut BTreeMap<K, BTreeSet<ProposalId>>, key: K, id: &ProposalId) {
-    if let Some(ids) = lists.get_mut(&key) {
-        ids.remove(id);
-        if ids.is_empty() {
-            lists.remove(&key);
-        }
     }
 }

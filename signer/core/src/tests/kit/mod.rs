@@ -247,7 +247,8 @@ impl Signer {
             }
             let sessions = &self.coordinator.events.sessions;
             let index: &BTreeMap<_, _> = index.get_or_insert_with(|| {
-                sessions.iter().rev().map(|(key, session)| (session.event.evidence.clone(), *key)).collect()
+                let all = sessions.iter().map(|(key, session)| (session.event.evidence.clone(), *key));
+                Vec::from_iter(all).into_iter().rev().collect()
             });
             let Some(session) = index.get(evidence).and_then(|key| sessions.get(key)) else { continue };
             let (from, event) = (self.me, session.event.clone());
