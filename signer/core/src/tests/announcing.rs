@@ -33,24 +33,34 @@ fn announces(ids: std::ops::Range<u64>) -> Message {
 }
 
 #[test]
-fn events_that_come_while_many_wait_share_the_message_of_the_next_tick() {
+fn events_that_come_while_many_wait_share_the_next_message() {
     let mut signer = busy(1, &[0, 2]);
     assert!((1..=3).all(|id| told(&signer.take(Input::Event(event(id)))).is_empty()));
-    assert_eq!(signer.coordinator.next_deadline(), Some(signer.now.monotonic));
+    assert!(told(&signer.after(39)).is_empty());
 
-    assert_eq!(told(&signer.after(0)), [[1, 2, 3].map(|id| key(&event(id)))]);
-    assert!(told(&signer.after(0)).is_empty());
+    assert_eq!(told(&signer.after(1)), [[1, 2, 3].map(|id| key(&event(id)))]);
+    assert!(told(&signer.after(40)).is_empty());
+}
+
+#[test]
+fn a_rare_event_is_announced_at_once_although_many_wait() {
+    let mut signer = busy(1, &[0, 2]);
+    signer.after(40);
+    signer.take(Input::Event(event(1)));
+
+    assert_eq!(signer.coordinator.next_deadline(), Some(signer.now.monotonic));
+    assert_eq!(told(&signer.after(0)), [[key(&event(1))]]);
 }
 
 #[test]
 fn a_steady_stream_of_events_shares_messages_although_each_comes_alone() {
     let mut signer = busy(1, &[0, 2]);
     (200..300).for_each(|id| drop(signer.take(Input::Event(event(id)))));
-    signer.after(20);
+    signer.after(40);
 
-    let steps = (1..=30).flat_map(|id| [signer.take(Input::Event(event(id))), signer.after(2)]);
+    let steps = (1..=60).flat_map(|id| [signer.take(Input::Event(event(id))), signer.after(2)]);
 
-    assert_eq!(Vec::from_iter(steps.flat_map(|step| told(&step)).map(|events| events.len())), [10; 3]);
+    assert_eq!(Vec::from_iter(steps.flat_map(|step| told(&step)).map(|events| events.len())), [20; 3]);
 }
 
 #[test]
@@ -102,7 +112,7 @@ fn every_event_is_announced_once_in_messages_that_are_not_too_large() {
         events.iter_mut().for_each(|event| event.evidence.bytes.resize(length, 0));
         let mut steps: Vec<Step> =
             events.iter().map(|event| signer.take(Input::Event(event.clone()))).collect();
-        steps.push(signer.after(20));
+        steps.push(signer.after(40));
 
         let messages: Vec<Vec<EventKey>> = steps.iter().flat_map(told).collect();
         assert!(messages.iter().all(|events| events.len() <= MAX_ANNOUNCES));

@@ -4,15 +4,15 @@ use crate::{coordinator::Coordinator, parts::events::Stage, prelude::*};
 
 /// If more events wait than these, new ones share a message.
 const SHARE_ABOVE: usize = 8;
-/// If more events wait than fit into one message, new ones are collected for this long.
-const COLLECT_FOR: Millis = Millis(20);
+/// They are collected until this long after the last message. A busy proposer makes them wait longer for their batch anyway.
+const COLLECT_FOR: Millis = Millis(40);
 
 impl<R: Rules> Coordinator<R> {
     /// Tells all members of an event from a client. Each message must be signed and verified. So while many events
     /// wait, new ones share a message, which a tick or the next proposal sends.
     pub(crate) fn announce_new(&mut self, event: EventKey) {
-        let delay = if self.events.waiting.len() > MAX_ANNOUNCES { COLLECT_FOR } else { Millis(0) };
-        self.events.announce_later(event, self.setup.after(delay));
+        self.events
+            .announce_later(event, self.events.announced_at.plus(COLLECT_FOR).max(self.setup.now.monotonic));
         let is_busy = self.events.waiting.len() > SHARE_ABOVE && self.peers.all_read_announces();
         if !is_busy || self.events.unannounced.len() == MAX_ANNOUNCES {
             self.announce_rest();
@@ -20,7 +20,7 @@ impl<R: Rules> Coordinator<R> {
     }
 
     pub(crate) fn announce_rest(&mut self) {
-        let events = self.events.take_unannounced();
+        let events = self.events.take_unannounced(self.setup.now.monotonic);
         // The body begins with the number of its events.
         let most = MAX_BODY_BYTES - size_of::<u32>();
         let (mut together, mut room) = (Vec::new(), most);

@@ -46,6 +46,9 @@ pub(crate) struct Events {
     /// When they are told at the latest.
     #[readonly]
     pub announce_by: Option<Millis>,
+    /// When they were last told of some.
+    #[readonly]
+    pub announced_at: Millis,
     #[readonly]
     pub owed: Owed,
     pub unloaded: UnloadedEvents,
@@ -220,8 +223,10 @@ impl Events {
         self.unannounced.push(event);
     }
 
-    pub(crate) fn take_unannounced(&mut self) -> Vec<EventKey> {
-        self.announce_by = None;
+    pub(crate) fn take_unannounced(&mut self, now: Millis) -> Vec<EventKey> {
+        if self.announce_by.take().is_some() {
+            self.announced_at = now;
+        }
         std::mem::take(&mut self.unannounced)
     }
 
