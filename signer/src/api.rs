@@ -145,8 +145,8 @@ impl Api {
             .layer(Extension(Arc::new(challenges::Challenges::new())))
             .layer(DefaultBodyLimit::max(MAX_BODY_BYTES))
             .layer(TimeoutLayer::with_status_code(StatusCode::REQUEST_TIMEOUT, REQUEST_TIMEOUT))
-            .layer(middleware::from_fn_with_state(self.metrics.clone(), frame::count_failure))
-            .with_state(self)
+            .layer(middleware::from_fn_with_state(Arc::new(self.metrics.clone()), frame::count_failure))
+            .with_state(routes::Shared(Arc::new(self)))
     }
 }
 

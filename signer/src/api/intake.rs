@@ -24,7 +24,7 @@ impl Api {
             .and_then(|submission| self.verify(submission))
             .inspect_err(|_| self.metrics.event(EventOutcome::Invalid))?;
         let (key, source, id) = (event.payment.event, event.source.clone(), event.evidence.request_id());
-        let recipient = event.payment.recipient.to_address(self.identity.network);
+        let recipient = event.payment.recipient.clone();
         let submitted = self.handle.submit(event).await;
         if matches!(submitted, Err(NoAnswer::Moved)) {
             let group = self.handle.with_priority(Priority::Payment).group().await?;
@@ -72,6 +72,7 @@ impl Api {
                     event = %key, caller, code = denial.code.as_str(),
                     "a client sent a payment request that is denied"
                 );
+                let recipient = recipient.to_address(self.identity.network);
                 Err(ApiError::denied(denial, recipient.as_deref()).with("event", key.to_string()))
             }
         }

@@ -24,11 +24,11 @@ pub(crate) mod store;
 pub(crate) mod times;
 pub(crate) mod unpaid;
 
-use std::sync::LazyLock;
+use std::sync::{Arc, LazyLock};
 
 use axum::{
     Json, Router,
-    extract::{DefaultBodyLimit, Request, State},
+    extract::{DefaultBodyLimit, FromRef, Request, State},
     handler::Handler,
     middleware::from_fn,
     routing::{MethodFilter, on},
@@ -46,7 +46,17 @@ use super::{
 
 static DOCUMENT: LazyLock<Value> = LazyLock::new(igra_api::document);
 
-pub fn router() -> Router<Api> {
+/// Each layer clones the router's state for each request, and an [`Api`] has a counter for each of its metrics.
+#[derive(Clone)]
+pub struct Shared(pub Arc<Api>);
+
+impl FromRef<Shared> for Api {
+    fn from_ref(shared: &Shared) -> Self {
+        Self::clone(&shared.0)
+    }
+}
+
+pub fn router() -> Router<Shared> {
     let all = [
         // The page also accepts a password, and shows its refusals as pages.
         serve_unguarded(routes::PAGE, page::show),
@@ -98,16 +108,19 @@ pub fn router() -> Router<Api> {
 }
 
 /// The handler runs only for the callers that the route names.
-fn serve<In, Out, T: 'static>(route: Route<In, Out>, handler: impl Handler<T, Api>) -> Router<Api> {
+fn serve<In, Out, T: 'static>(route: Route<In, Out>, handler: impl Handler<T, Shared>) -> Router<Shared> {
     let callers = route.callers;
-    serve_unguarded(route, move |State(api): State<Api>, mut request: Request| async move {
-        let caller = auth::admit(&api.access, request.headers(), callers)?;
+    serve_unguarded(route, move |State(api): State<Shared>, mut request: Request| async move {
+        let caller = auth::admit(&api.0.access, request.headers(), callers)?;
         request.extensions_mut().insert(caller);
         Ok::<_, Refused>(handler.call(request, api).await)
     })
 }
 
-fn serve_unguarded<In, Out, T: 'static>(route: Route<In, Out>, handler: impl Handler<T, Api>) -> Router<Api> {
+fn serve_unguarded<In, Out, T: 'static>(
+    route: Route<In, Out>,
+    handler: impl Handler<T, Shared>,
+) -> Router<Shared> {
     let is_open = route.callers == Callers::Everybody;
     let handler = on(MethodFilter::try_from(route.method).expect("it is GET or POST"), handler);
     Router::new()

@@ -2,9 +2,10 @@
 
 use axum::{
     body::Bytes,
-    extract::{FromRequest, Request, rejection::BytesRejection},
+    extract::{FromRef, FromRequest, Request, rejection::BytesRejection},
 };
 
+use super::Shared;
 use crate::api::{Api, server::auth::Caller};
 
 pub struct Admitted {
@@ -14,11 +15,11 @@ pub struct Admitted {
     pub body: Bytes,
 }
 
-impl FromRequest<Api> for Admitted {
+impl FromRequest<Shared> for Admitted {
     type Rejection = BytesRejection;
 
-    async fn from_request(mut request: Request, api: &Api) -> Result<Self, BytesRejection> {
+    async fn from_request(mut request: Request, api: &Shared) -> Result<Self, BytesRejection> {
         let Caller(caller) = request.extensions_mut().remove().expect("the router has admitted the caller");
-        Ok(Self { api: api.clone(), caller, body: Bytes::from_request(request, api).await? })
+        Ok(Self { api: Api::from_ref(api), caller, body: Bytes::from_request(request, api).await? })
     }
 }

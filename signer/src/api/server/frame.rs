@@ -43,7 +43,7 @@ pub async fn frame(request: Request, next: Next) -> Response {
 }
 
 /// Counts an answer that says that the signer could not serve the request.
-pub async fn count_failure(State(metrics): State<Metrics>, request: Request, next: Next) -> Response {
+pub async fn count_failure(State(metrics): State<Arc<Metrics>>, request: Request, next: Next) -> Response {
     let response = next.run(request).await;
     if response.status().is_server_error() {
         metrics.error(ErrorKind::Api);
