@@ -97,31 +97,26 @@ impl Looker {
             .filter(|output| output.script_public_key == self.script)
             .map(|output| output.value)
             .collect();
-        let accepted = if at_chain { self.read_chain().await? } else { vec![] };
-        seen.send_if_modified(|arrived| arrived.note(&amounts, &accepted));
+        seen.send_if_modified(|arrived| arrived.note(&amounts, &[]));
+        while at_chain && let Some(accepted) = self.next_blocks().await? {
+            seen.send_if_modified(|arrived| arrived.note(&[], &accepted));
+        }
         Ok(())
     }
 
-    /// The payments that the chain has accepted since the last look, by transaction.
-    async fn read_chain(&mut self) -> anyhow::Result<Vec<Vec<u64>>> {
-        let mut amounts = Vec::new();
-        loop {
-            let level = Some(RpcDataVerbosityLevel::Low);
-            let answer = self.rpc.get_virtual_chain_from_block_v2(self.cursor, level, None).await?;
-            let Some(last) = answer.added_chain_block_hashes.last() else {
-                return Ok(amounts);
-            };
-            self.cursor = *last;
-            let accepted = answer.chain_block_accepted_transactions.iter();
-            for transaction in accepted.flat_map(|block| &block.accepted_transactions) {
-                let here = transaction
-                    .outputs
-                    .iter()
-                    .filter(|output| output.script_public_key.as_ref() == Some(&self.script));
-                let paid: Vec<u64> = here.filter_map(|output| output.value).collect();
-                amounts.extend((!paid.is_empty()).then_some(paid));
-            }
-        }
+    /// The payments of the next blocks of the chain, by transaction. None if there is no further block.
+    async fn next_blocks(&mut self) -> anyhow::Result<Option<Vec<Vec<u64>>>> {
+        let level = Some(RpcDataVerbosityLevel::Low);
+        let answer = self.rpc.get_virtual_chain_from_block_v2(self.cursor, level, None).await?;
+        let Some(last) = answer.added_chain_block_hashes.last() else { return Ok(None) };
+        self.cursor = *last;
+        let blocks = answer.chain_block_accepted_transactions.iter();
+        let amounts = blocks.flat_map(|block| &block.accepted_transactions).map(|transaction| {
+            let here = transaction.outputs.iter();
+            let here = here.filter(|output| output.script_public_key.as_ref() == Some(&self.script));
+            Vec::from_iter(here.filter_map(|output| output.value))
+        });
+        Ok(Some(amounts.filter(|paid| !paid.is_empty()).collect()))
     }
 }
 

@@ -59,9 +59,12 @@ pub struct Plan {
     /// The settings of chain, wallet and group.
     #[arg(long, value_enum, default_value_t)]
     pub profile: Profile,
-    /// Repeat each load with the profile `prepared`, and compare the rates after the first minute.
+    /// Repeat each load with the profile `prepared`, and compare the rates after the warm-up.
     #[arg(long)]
     pub compare: bool,
+    /// Send each load at once to a second group that runs this igra-signer, and compare the processor time per payment.
+    #[arg(long, value_name = "PROGRAM", requires = "load", conflicts_with = "compare")]
+    pub against: Option<PathBuf>,
     /// Pay a list of so many lines with `igra pay --file`, under the default rate limit.
     #[arg(long, value_name = "LINES", value_parser = clap::value_parser!(u32).range(1..))]
     pub list: Option<u32>,
@@ -81,8 +84,8 @@ pub async fn run_group(
     options: BenchOptions,
     stop: impl Future<Output = ()>,
 ) -> anyhow::Result<()> {
-    let plan =
-        Plan { threshold, members, profile: Profile::Quick, compare: false, list: None, final_depth: None };
+    let (profile, compare) = (Profile::Quick, false);
+    let plan = Plan { threshold, members, profile, compare, against: None, list: None, final_depth: None };
     run_plan(plan, options, stop).await
 }
 
@@ -96,8 +99,8 @@ pub async fn run_plan(
     ensure!(events > 0 || !options.load.is_empty() || plan.list.is_some(), "no events, nothing to measure");
     ensure!(!options.load.contains(&0), "a load of 0 events a second measures nothing");
     ensure!(
-        !plan.compare || load_seconds >= 70,
-        "--compare leaves out the first minute, so it needs --load-seconds 70 or more"
+        !plan.compare || load_seconds >= 35,
+        "--compare leaves out the first 25 seconds, so it needs --load-seconds 35 or more"
     );
     let (mut stop, progress) = (pin!(stop), Progress::start());
     let setup = |profile: Profile, payments: u64| {
@@ -132,15 +135,25 @@ pub async fn run_plan(
         };
         result = figures;
     }
-    let (mut runs, mut floors) = (Vec::new(), Vec::new());
+    let (mut runs, mut floors, mut against) = (Vec::new(), Vec::new(), Vec::new());
     for &rate in &options.load {
+        let payments = u64::from(rate) * u64::from(load_seconds);
+        if plan.against.is_some() {
+            let (has_control, control_signer_bin) = (true, plan.against.clone());
+            let both = TestbedOptions { has_control, control_signer_bin, ..setup(plan.profile, payments) };
+            let work = async |testbed: &mut Testbed| {
+                compare::processor_time(testbed, rate, load_seconds, &progress).await
+            };
+            let Some(reports) = Testbed::run(&both, &mut stop, work).await? else { return Ok(()) };
+            against.push(reports);
+            continue;
+        }
         let steady = async |testbed: &mut Testbed| {
             testbed.add_utxos(COIN, coins).await?;
             load::measure(&testbed.fleet, &testbed.node, &testbed.recipient, rate, load_seconds, &progress)
                 .await
                 .inspect(print_run)
         };
-        let payments = u64::from(rate) * u64::from(load_seconds);
         let Some(run) = Testbed::run(&setup(plan.profile, payments), &mut stop, steady).await? else {
             return Ok(());
         };
@@ -167,6 +180,7 @@ pub async fn run_plan(
     result["events"] = json!(events);
     result["load"] = json!(runs);
     result["preparedLoad"] = json!(floors);
+    result["against"] = json!(against);
     result["settings"] = json!(plan.profile);
     result["finalDepth"] = json!(plan.final_depth);
     result["profile"] = json!(if cfg!(debug_assertions) { "debug" } else { "release" });
@@ -184,7 +198,7 @@ fn print_run(run: &Run) {
     eprintln!("\n{} requests a second", report.events_per_second);
     let whole = Some((report.paid_per_second, report.event_to_submitted_ms));
     for (part, figures) in
-        [("whole run", whole), ("after a minute", run.warm_paid_per_second.zip(run.warm_ms))]
+        [("whole run", whole), ("after the warm-up", run.warm_paid_per_second.zip(run.warm_ms))]
     {
         if let Some((paid, Percentiles { p50, p95 })) = figures {
             eprintln!("  {part}: {paid:.1} paid a second, p50 {p50:.1} ms, p95 {p95:.1} ms");
@@ -197,6 +211,9 @@ fn print_run(run: &Run) {
     );
     let unpaid = report.taken.saturating_sub(run.totals.paid);
     eprintln!("  {} refused, {unpaid} accepted and not paid, {} not sent", report.refused, run.not_sent);
+    for (member, states) in &run.totals.still_waiting {
+        eprintln!("  {member} still has these waiting: {}", json!(states));
+    }
     if report.client_late_ms.p95 > CLIENT_KEEPS_UP_MS {
         eprintln!("  the client itself was {:.0} ms late: too slow for this rate", report.client_late_ms.p95);
     }

@@ -27,12 +27,12 @@ use crate::{
 const FOLLOWED: u32 = 20;
 const GIVE_UP: Duration = Duration::from_secs(60);
 /// A new group needs this long to split its deposit.
-pub(crate) const WARM_UP: Duration = Duration::from_secs(60);
+pub(crate) const WARM_UP: Duration = Duration::from_secs(25);
 /// A request that still has no connection this long after the end of a run is not sent.
 const OVERTIME: Duration = Duration::from_secs(2);
-/// In a comparison, each request comes this much earlier than the rate says. Otherwise all requests of a group would meet
-/// the miner and the looks at the mempool at the same point of their cycles, and that point would decide the latency.
-const DRIFT: Duration = Duration::from_millis(1);
+/// In a comparison, each request comes one part in so many earlier than the rate says. Otherwise all requests of a group
+/// would meet the miner and the looks at the mempool at the same point of their cycles, which would decide the latency.
+const DRIFT: u32 = 200;
 
 /// Smaller coins cost nodes so much storage that the chain takes only some hundred such payments a second.
 pub(crate) const AMOUNT: Sompi = Sompi(10 * igra_group::SOMPI_PER_KAS);
@@ -66,6 +66,13 @@ pub struct LoadReport {
     pub bench_cores: f64,
 }
 
+impl LoadReport {
+    /// The processor time that all signers together spent on one payment.
+    pub(crate) fn signers_ms_per_payment(&self) -> f64 {
+        1_000.0 * self.signers_cores / self.paid_per_second
+    }
+}
+
 /// A [`LoadReport`] with the course of the run.
 #[derive(Clone, Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -76,7 +83,7 @@ pub(crate) struct Run {
     pub totals: Totals,
     /// Requests that were left at the end, because the group had slowed its clients down.
     pub not_sent: usize,
-    /// The latency of the requests that were due after the first minute.
+    /// The latency of the requests that were due after the warm-up.
     pub warm_ms: Option<Percentiles>,
     /// The rate from then until the end of the load.
     pub warm_paid_per_second: Option<f64>,
@@ -117,7 +124,7 @@ pub(crate) async fn compare(
     let mut first = Load::new(group, node, &recipient, rate, seconds).await?;
     let mut second = Load::new(control, node, &other, rate, seconds).await?;
     first.meter.start = second.meter.start;
-    first.period -= DRIFT;
+    first.period -= first.period / DRIFT;
     second.period = first.period;
     second.meter.start += first.period / 2;
     let of_control = progress.about("control group");
@@ -142,7 +149,7 @@ async fn send(load: Load<'_>, progress: &Progress) -> anyhow::Result<Run> {
         sent_in = load.meter.start.elapsed();
         Ok(events.iter().filter(|event| event.taken).count())
     };
-    let every = Duration::from_secs(if seconds > 300 { 60 } else { 10 });
+    let every = Duration::from_secs(if seconds > 300 { 60 } else { 5 });
     let (totals, usage) = tokio::join!(load.meter.measure(every, progress, sending), load.usage());
     let totals = totals?;
     let times: Vec<Duration> = events.iter().filter_map(|event| event.submitted).collect();
@@ -166,7 +173,7 @@ async fn send(load: Load<'_>, progress: &Progress) -> anyhow::Result<Run> {
     };
     let warm: Vec<Duration> =
         events.iter().filter(|event| event.is_warm).filter_map(|event| event.submitted).collect();
-    let warm_seconds = WARM_UP.as_secs() + 1..=lasts.as_secs();
+    let warm_seconds = (WARM_UP + every).as_secs()..=lasts.as_secs();
     let intervals = totals.intervals.iter().filter(|interval| warm_seconds.contains(&interval.end_seconds));
     let rates: Vec<f64> = intervals.map(|interval| interval.paid_per_second).collect();
     Ok(Run {

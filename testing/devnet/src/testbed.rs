@@ -62,6 +62,8 @@ pub struct TestbedOptions {
     pub signer_bin: Option<PathBuf>,
     /// Whether a second group with the same settings and funds uses the node, for comparison.
     pub has_control: bool,
+    /// The `igra-signer` of that second group. None: the same as that of the first.
+    pub control_signer_bin: Option<PathBuf>,
     /// Whether the policy has the `consolidate` and `internalFees` for 100 000 deposits a day.
     pub consolidates: bool,
     /// Further rules. Spending limits and approval tiers replace those of the profile.
@@ -97,6 +99,7 @@ impl TestbedOptions {
             final_depth: None,
             signer_bin: None,
             has_control: false,
+            control_signer_bin: None,
             consolidates: false,
             policy: PolicyFile::default(),
             reserve: None,
@@ -114,9 +117,16 @@ impl Testbed {
     ) -> anyhow::Result<Option<T>> {
         let profile = options.profile;
         let rpc = igra_ports::free_port()?;
-        let prepare = async || Fleet::prepare(fleet_options(options, format!("grpc://{rpc}"))?).await;
-        let fleet = prepare().await?;
-        let control = if options.has_control { Some(prepare().await?) } else { None };
+        let prepare = async |signer_bin: Option<&PathBuf>| {
+            let usual = fleet_options(options, format!("grpc://{rpc}"))?;
+            let signer_bin = signer_bin.unwrap_or(&usual.signer_bin).clone();
+            Fleet::prepare(FleetOptions { signer_bin: signer_binary(Some(signer_bin))?, ..usual }).await
+        };
+        let fleet = prepare(None).await?;
+        let control = match options.has_control {
+            true => Some(prepare(options.control_signer_bin.as_ref()).await?),
+            false => None,
+        };
         let reserve = options.reserve.as_ref().map(|it| TestReserve::create(&fleet, it)).transpose()?;
         if let Some(reserve) = &reserve {
             reserve.add_to_policy(&fleet)?;

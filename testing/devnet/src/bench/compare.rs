@@ -42,6 +42,23 @@ pub(super) fn print_heading() {
     eprintln!("\n{:<44}{:>12}{:>12}{:>12}", "", "measured", "floor", "ratio");
 }
 
+/// Prints the signers' processor time per payment under a steady load. The floor is that of the control group.
+pub(super) async fn processor_time(
+    testbed: &Testbed,
+    rate: u32,
+    seconds: u32,
+    progress: &Progress,
+) -> anyhow::Result<Compared<LoadReport>> {
+    let Testbed { fleet, control, node, .. } = testbed;
+    let control = control.as_ref().context("the testbed has no control group")?;
+    let [measured, floor] = load::compare([fleet, control], node, rate, seconds, progress).await?;
+    let figure = |of: fn(&LoadReport) -> f64| Compared { measured: of(&measured), floor: of(&floor) };
+    print_heading();
+    figure(|report| report.paid_per_second).print("payments a second");
+    figure(|report| 1_000.0 * report.signers_ms_per_payment()).print("processor time per payment, in µs");
+    Ok(Compared { measured, floor })
+}
+
 /// The latency of payments at a light load. The floor is that of the control group. Both pay at the same time, because
 /// the speed of a machine drifts by more than the difference between them.
 pub(super) async fn payments(

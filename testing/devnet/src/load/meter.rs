@@ -1,6 +1,7 @@
 //! Measures a paying group in intervals, and sums up what the chain shows at the end.
 
 use std::{
+    collections::BTreeMap,
     sync::Mutex,
     time::{Duration, Instant},
 };
@@ -52,6 +53,8 @@ pub(crate) struct Totals {
     pub seconds: f64,
     pub fee_per_payment_sompi: u64,
     pub peak_memory_mib: u64,
+    /// For each member that has any, the requests without an accepted transaction at the end, by their state.
+    pub still_waiting: BTreeMap<String, BTreeMap<String, u64>>,
     pub intervals: Vec<Interval>,
 }
 
@@ -73,7 +76,7 @@ impl<'a> Meter<'a> {
         sending: impl Future<Output = anyhow::Result<usize>>,
     ) -> anyhow::Result<Totals> {
         let mut intervals = Vec::new();
-        let last_payment = tokio::select! {
+        let (last_payment, is_all_paid) = tokio::select! {
             end = async { anyhow::Ok(self.until_paid(sending.await?).await) } => end?,
             Err(error) = self.record(interval, &mut intervals, progress) => return Err(error),
         };
@@ -87,11 +90,28 @@ impl<'a> Meter<'a> {
             seconds: (last_payment - self.start).as_secs_f64(),
             fee_per_payment_sompi: fees / accepted.payments.max(1) as u64,
             peak_memory_mib: self.largest_mib(Signer::peak_memory_kib),
+            still_waiting: if is_all_paid { BTreeMap::new() } else { self.still_waiting().await? },
             intervals,
         })
     }
 
-    async fn until_paid(&self, payments: usize) -> Instant {
+    async fn still_waiting(&self) -> anyhow::Result<BTreeMap<String, BTreeMap<String, u64>>> {
+        let count = |line: &str| {
+            let state =
+                line.strip_prefix("igra_open_events{")?.split("state=\"").nth(1)?.split('"').next()?;
+            let count: u64 = line.rsplit(' ').next()?.parse().ok()?;
+            (count > 0 && state != "accepted").then(|| (state.to_owned(), count))
+        };
+        let mut members = BTreeMap::new();
+        for signer in &self.fleet.signers {
+            let states = BTreeMap::from_iter(signer.api.metrics().await?.lines().filter_map(count));
+            members.extend((!states.is_empty()).then(|| (signer.name.clone(), states)));
+        }
+        Ok(members)
+    }
+
+    /// When the chain accepted the last payment, and whether it has accepted all.
+    async fn until_paid(&self, payments: usize) -> (Instant, bool) {
         let (mut paid, mut last) = (self.arrivals.accepted().payments, Instant::now());
         while paid < payments && last.elapsed() < PATIENCE {
             sleep(Duration::from_millis(100)).await;
@@ -99,7 +119,7 @@ impl<'a> Meter<'a> {
                 last = Instant::now();
             }
         }
-        last
+        (last, paid >= payments)
     }
 
     /// Returns only with an error.
