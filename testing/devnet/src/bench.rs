@@ -63,7 +63,7 @@ pub struct Plan {
     #[arg(long)]
     pub compare: bool,
     /// Send each load at once to a second group that runs this igra-signer, and compare the processor time per payment.
-    #[arg(long, value_name = "PROGRAM", requires = "load", conflicts_with = "compare")]
+    #[arg(long, value_name = "PROGRAM", conflicts_with = "compare")]
     pub against: Option<PathBuf>,
     /// Pay a list of so many lines with `igra pay --file`, under the default rate limit.
     #[arg(long, value_name = "LINES", value_parser = clap::value_parser!(u32).range(1..))]
@@ -101,6 +101,10 @@ pub async fn run_plan(
     ensure!(
         !plan.compare || load_seconds >= 35,
         "--compare leaves out the first 25 seconds, so it needs --load-seconds 35 or more"
+    );
+    ensure!(
+        plan.against.is_none() || !options.load.is_empty() && coins == 0,
+        "--against compares two groups with one deposit each under load: add --load, and leave out --coins"
     );
     let (mut stop, progress) = (pin!(stop), Progress::start());
     let setup = |profile: Profile, payments: u64| {
