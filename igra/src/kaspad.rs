@@ -25,7 +25,7 @@ use tokio::{
 
 pub use self::nodes::{NodeFlags, Nodes};
 use self::{nodes::SharedProgress, utxo_stream::UtxoStream};
-use crate::terminal::in_words;
+use crate::terminal::{in_words, now};
 
 /// The most addresses in one request. A Kaspa node does not page its response, and a busy one fails on many more.
 pub const PAGE: usize = 1_000;
@@ -111,10 +111,18 @@ impl Kaspad {
         );
         ensure!(info.has_utxo_index, "the Kaspa node at {url} has no UTXO index: start it with --utxoindex");
         ensure!(info.is_synced, "the Kaspa node at {url} is not synced: wait for it, or use another one");
-        self.progress
-            .note(url, info.virtual_daa_score)
-            .map_err(|lag| anyhow!("the Kaspa node at {url} {lag}"))?;
+        let lags = |lag| anyhow!("the Kaspa node at {url} {lag}");
+        self.progress.note(url, info.virtual_daa_score).map_err(lags)?;
+        if self.progress.is_slow() {
+            self.progress.note_age(self.age_of_last_block().await?).map_err(lags)?;
+        }
         Ok(info.virtual_daa_score)
+    }
+
+    async fn age_of_last_block(&self) -> Result<Duration> {
+        let last = self.call("read the last block", self.client.get_sink()).await?.sink;
+        let made_ms = self.call("read a block", self.client.get_block(last, false)).await?.header.timestamp;
+        Ok(Duration::from_secs(now().saturating_sub(made_ms / 1_000)))
     }
 
     /// The accepted UTXOs at these addresses, including those that a transaction in the mempool spends.

@@ -1,9 +1,9 @@
 //! Chooses among the Kaspa nodes of `--node`. Each connection is tried with the node after the last one, so a node is
-//! used until it fails, stands still or goes backwards.
+//! used until it fails, stands still, falls behind or goes backwards.
 
 use std::{
     sync::{Arc, Mutex, MutexGuard},
-    time::Instant,
+    time::{Duration, Instant},
 };
 
 use anyhow::{Result, bail};
@@ -69,6 +69,14 @@ impl Nodes {
 impl SharedProgress {
     pub(super) fn note(&self, url: &str, daa_score: u64) -> Result<(), Lag> {
         self.lock().note(url, daa_score, self.started.elapsed())
+    }
+
+    pub(super) fn is_slow(&self) -> bool {
+        self.lock().is_slow()
+    }
+
+    pub(super) fn note_age(&self, age: Duration) -> Result<(), Lag> {
+        self.lock().note_age(age)
     }
 
     pub(super) fn awaits_block(&self) -> bool {

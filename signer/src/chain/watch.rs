@@ -4,8 +4,8 @@
 //!
 //! A round never waits for an answer without a new block, because blocks may come faster than answers.
 //!
-//! An endpoint keeps the turn while its rounds succeed. A round that fails, stands still or goes backwards passes the
-//! turn to the next one.
+//! An endpoint keeps the turn while its rounds succeed. A round that fails, stands still, falls behind or goes backwards
+//! passes the turn to the next one.
 
 mod beginning;
 
@@ -203,6 +203,8 @@ impl Watch {
 
     async fn round(&mut self, line: &Line) -> Result<Next, Stop> {
         let health = server_state(line, self.network).await?;
+        // A round can take long, which is not the node's fault.
+        let (asked, asked_utc) = (self.started.elapsed(), utc_now());
         self.show(&health);
         if !health.network_ok {
             return Err(NodeError::NotReady("it is on another network").into());
@@ -216,8 +218,10 @@ impl Watch {
         match next {
             Next::Now => {}
             Next::Later if health.synced => {
+                let age = self.place.map_or(0, |place| asked_utc.0.saturating_sub(place.made.0));
                 self.progress
-                    .note(line.endpoint(), health.virtual_daa, self.started.elapsed())
+                    .note(line.endpoint(), health.virtual_daa, asked)
+                    .and_then(|()| self.progress.note_age(Duration::from_secs(age)))
                     .map_err(|lag| line.lagging(lag))?;
                 if self.progress.awaits_block() {
                     return Ok(next);

@@ -18,6 +18,9 @@ use crate::{
 const FAILOVER: &str =
     "10-130:stall:gamma,20-35:cut:alpha,160-220:catch-up:delta,240-300:stall:alpha,240-300:stall:beta";
 
+/// The forwarder's first node is slow for long, and then the only nodes of two members are.
+const SLOW: &str = "10-160:lag:beta,190-340:lag:gamma,190-340:lag:delta";
+
 /// A release that breaks one promise in each of these three situations.
 const RELEASE: &str = "1ba75f5d";
 const BROKEN: [&str; 3] = ["settled-stays", "notices-stall", "uses-working-node"];
@@ -36,9 +39,11 @@ pub fn check(bench: &Bench) -> Result<Report> {
         ensure!(missed.is_none(), "the checker did not find {missed:?} with the signer of {RELEASE}");
         Ok(())
     })?;
-    for (name, arguments) in
-        [("faults-failover", ["--faults", FAILOVER]), ("faults-random", ["--seed", SEED])]
-    {
+    for (name, arguments) in [
+        ("faults-failover", ["--faults", FAILOVER]),
+        ("faults-slow", ["--faults", SLOW]),
+        ("faults-random", ["--seed", SEED]),
+    ] {
         whole_output(bench, name, &mut faults(bench, name, &arguments)?)?;
     }
     Ok(Report::Passed)

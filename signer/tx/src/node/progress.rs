@@ -1,4 +1,5 @@
-//! Notices a Kaspa node that stands still or goes backwards. Such a node says for eleven minutes that it is synced.
+//! Notices a Kaspa node that stands still, falls behind or goes backwards. Such a node says for eleven minutes that it is
+//! synced.
 
 use std::time::Duration;
 
@@ -9,6 +10,10 @@ const STALLED_AFTER: Duration = Duration::from_secs(30);
 /// The same until the first new block. Nothing is lost yet by leaving the node, and a command has somebody waiting.
 const STALLED_AT_FIRST: Duration = Duration::from_secs(5);
 
+/// Half of the network's rate, in DAA score.
+const LEAST_PER_SECOND: u64 = 5;
+/// The age of a working node's last block varies by less than this.
+const AGE_VARIES: Duration = Duration::from_secs(10);
 /// Two nodes that work differ by less than this, in DAA score.
 const LARGEST_LAG: u64 = 100;
 
@@ -24,6 +29,12 @@ pub struct Progress {
     awaits_block: bool,
     /// The node from which that block is awaited.
     node: String,
+    /// The DAA score and the time from which the rate is being measured.
+    measured_from: Option<(u64, Duration)>,
+    /// The result of the last measurement.
+    is_slow: bool,
+    /// The least age of a last block since the chain has been slow.
+    least_age: Option<Duration>,
 }
 
 /// Why a synced node is of no use. The text follows the node's name.
@@ -36,13 +47,22 @@ pub enum Lag {
          its disk"
     )]
     Behind,
+    #[error("receives blocks too slowly, and falls behind: check its CPU, its peers and its disk")]
+    Slow,
 }
 
 impl Progress {
     /// A private network may mine only on request, so there a program does not wait for a new block before it begins.
     pub fn on(network: Network) -> Self {
         let awaits_block = !matches!(network, Network::Simnet | Network::Devnet);
-        Self { highest: None, awaits_block, node: String::new() }
+        Self {
+            highest: None,
+            awaits_block,
+            node: String::new(),
+            measured_from: None,
+            is_slow: false,
+            least_age: None,
+        }
     }
 
     /// Whether it is too early to rely on a node. Otherwise every restart would make a stalled one look good.
@@ -58,6 +78,7 @@ impl Progress {
         }
         let (highest, since) = *self.highest.get_or_insert((daa_score, now));
         let lag = highest.saturating_sub(daa_score);
+        self.measure(if lag > OTHER_CHAIN { daa_score } else { highest.max(daa_score) }, now);
         if daa_score > highest || lag > OTHER_CHAIN {
             self.highest = Some((daa_score, now));
             self.awaits_block &= daa_score < highest;
@@ -70,6 +91,29 @@ impl Progress {
             return Err(Lag::Stalled);
         }
         Ok(())
+    }
+
+    /// Whether the chain has lately grown at less than half its rate. Only then does [`Self::note_age`] matter.
+    pub fn is_slow(&self) -> bool {
+        self.is_slow
+    }
+
+    /// Judges the age of a node's last block. Only at a slow node does it grow: a slow network has fresh blocks, and a
+    /// wrong clock adds the same to every age.
+    pub fn note_age(&mut self, age: Duration) -> Result<(), Lag> {
+        self.least_age = self.is_slow.then(|| self.least_age.map_or(age, |least| least.min(age)));
+        let has_grown = self.least_age.is_some_and(|least| age > least + AGE_VARIES);
+        if has_grown && age > STALLED_AFTER { Err(Lag::Slow) } else { Ok(()) }
+    }
+
+    fn measure(&mut self, highest: u64, now: Duration) {
+        let (from, since) = *self.measured_from.get_or_insert((highest, now));
+        let (growth, time) = (highest.saturating_sub(from), now.saturating_sub(since));
+        if time >= STALLED_AFTER || growth >= LEAST_PER_SECOND * STALLED_AFTER.as_secs() {
+            self.is_slow = growth < LEAST_PER_SECOND * time.as_secs();
+            self.least_age.take_if(|_| !self.is_slow);
+            self.measured_from = Some((highest, now));
+        }
     }
 }
 
@@ -118,6 +162,31 @@ mod tests {
 
         assert_eq!(verdicts, [Ok(()), Err(Stalled), Ok(()), Err(Stalled)]);
         assert!(progress.awaits_block());
+    }
+
+    #[test]
+    fn a_node_is_slow_while_its_score_grows_slowly_and_its_last_block_gets_older() {
+        // Each part has its length in seconds, the node's blocks per second, and those of the network.
+        let verdict = |parts: &[(u64, u32, u32)], clock_ahead| {
+            let (mut progress, mut score) = (Progress::on(Network::Simnet), 0);
+            let (mut age, mut verdict) = (Duration::from_secs(clock_ahead), Ok(()));
+            let rates =
+                parts.iter().flat_map(|&(seconds, node, network)| (0..seconds).map(move |_| (node, network)));
+            for (second, (node, network)) in (0..).zip(rates) {
+                score += u64::from(node);
+                age = age + Duration::from_secs(1) - Duration::from_secs(1) * node / network;
+                verdict = progress.note("a", score, Duration::from_secs(second)).and(progress.note_age(age));
+            }
+            verdict
+        };
+
+        for seconds in [75, 90, 200] {
+            assert_eq!(verdict(&[(100, 10, 10), (seconds, 2, 10)], 0), Err(Slow), "{seconds}");
+        }
+        for clock_ahead in [0, 45, 3_600] {
+            assert_eq!(verdict(&[(100, 10, 10), (200, 2, 2)], clock_ahead), Ok(()), "the network is slow");
+        }
+        assert_eq!(verdict(&[(100, 2, 10), (4, 100, 10)], 0), Ok(()), "the node catches up");
     }
 
     #[test]
