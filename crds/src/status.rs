@@ -209,7 +209,7 @@ pub enum ConditionType {
     ServicesInherited,
     /// The job of `spec.reserve` can refill the group.
     ReserveReady,
-    /// Every local member with `vault` has started with wrapped keys. Only a group with such a member has this condition.
+    /// Every local member has started with wrapped keys. A group has this condition once one member has `vault`.
     KeysWrapped,
 }
 
@@ -353,9 +353,9 @@ pub enum Reason {
     Starting,
     /// A companion cannot start, or cannot do its work. The message has the cause.
     Failing,
-    /// Vault has unwrapped the keys of every local member with `vault`.
+    /// Vault has unwrapped the keys of every local member.
     AllWrapped,
-    /// A member with `vault` has started with a key that is not wrapped.
+    /// A local member has no `vault`, or has started with a key that is not wrapped.
     NotWrapped,
 }
 

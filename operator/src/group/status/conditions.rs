@@ -276,10 +276,14 @@ fn keys_wrapped(facts: &Facts<'_>) -> Option<Verdict> {
     let with_vault =
         facts.spec.members.iter().filter(|it| it.local.as_ref().is_some_and(|local| local.vault.is_some()));
     let with_vault = Vec::from_iter(with_vault.map(|member| &member.name));
-    let reporting = |wrapped: Option<bool>| {
-        let lines = facts.lines.iter().filter(|line| with_vault.contains(&&line.status.name));
-        names(lines.filter(|line| line.health.as_ref().and_then(|it| it.has_wrapped_keys) == wrapped))
+    if with_vault.is_empty() {
+        return None;
+    }
+    let is_wrapped = |line: &Line| match with_vault.contains(&&line.status.name) {
+        true => line.health.as_ref().and_then(|it| it.has_wrapped_keys),
+        false => Some(false),
     };
+    let reporting = |wrapped| names(facts.lines.iter().filter(|line| is_wrapped(line) == wrapped));
     Some(if let Some(members) = reporting(Some(false)) {
         let message = format!("anyone who can read Secrets can read a key of {members}: run igra keys wrap");
         (ConditionStatus::False, Reason::NotWrapped, message)

@@ -306,12 +306,19 @@ fn a_group_that_still_accepts_withdrawn_tokens_is_not_ready() {
 }
 
 #[test]
-fn the_status_shows_whether_a_member_with_vault_has_wrapped_keys() {
+fn keys_count_as_wrapped_only_if_those_of_every_local_member_are() {
     let vault = json!({"address": "https://vault", "ca": "PEM", "role": "beta", "key": "beta"});
-    let group = samples::group(|group| group["spec"]["members"][1]["local"]["vault"] = vault);
-    for (wrapped, reason) in [(Some(false), "NotWrapped"), (None, "NotReported"), (Some(true), "AllWrapped")]
-    {
+    for (with_vault, wrapped, reason) in [
+        (0..2, Some(true), "AllWrapped"),
+        (0..2, None, "NotReported"),
+        (0..2, Some(false), "NotWrapped"),
+        (1..2, Some(true), "NotWrapped"),
+    ] {
+        let group = samples::group(|group| {
+            with_vault.for_each(|at| group["spec"]["members"][at]["local"]["vault"] = vault.clone())
+        });
         let mut lines = [line("alpha", true), line("beta", true)];
+        lines[0].health.get_or_insert_default().has_wrapped_keys = Some(true);
         lines[1].health.get_or_insert_default().has_wrapped_keys = wrapped;
 
         let status = status(&facts(&group, &lines));
