@@ -5,6 +5,11 @@ use strum::{Display, EnumString, VariantArray};
 
 use crate::{CompanionSpec, ConditionType, SignerGroupSpec};
 
+/// In a companion's pod, the keys of its Secret that it gets as environment variables.
+pub const VARIABLES_DIR: &str = "/etc/igra/variables";
+/// In the refill job's pod, its key.
+pub const REFILL_DIR: &str = "/etc/igra/refill";
+
 /// Its text is the field in the SignerGroup, and the value of the label `igra.dev/companion`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Display, EnumString, VariantArray)]
 #[strum(serialize_all = "lowercase")]

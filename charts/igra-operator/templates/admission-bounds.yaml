@@ -34,6 +34,9 @@ account to the pods that operator/src/group builds. The operator's tests run und
 
 {{- /* A companion gets fixed keys of the Secret with its own name. Of other Secrets it gets only certificates, and the refill
 job also its key. */}}
+{{- $keys := toJson (list "ALLOW" "ORIGIN_RPC" "AWS_ACCESS_KEY_ID" "AWS_SECRET_ACCESS_KEY" "AWS_SESSION_TOKEN" "AWS_REGION"
+  "AWS_ENDPOINT_URL" "AWS_ENDPOINT_URL_STS" "AWS_CHECKSUM_ALGORITHM" "AWS_SERVER_SIDE_ENCRYPTION" "AWS_SSE_KMS_KEY_ID"
+  "AWS_SSE_BUCKET_KEY_ENABLED" "AWS_VIRTUAL_HOSTED_STYLE_REQUEST") }}
 {{- include "igra-operator.admission" (dict "root" . "name" "companion-pods") }}
 {{- include "igra-operator.podBounds" (dict "root" . "account" $account "isCompanion" true) }}
   - message: a companion may run no other command than that of its kind
@@ -59,8 +62,8 @@ job also its key. */}}
     expression: >-
       !has(variables.container.envFrom) && variables.container.?env.orValue([]).all(e,
       has(e.valueFrom) ?
-      e.name in ['ALLOW', 'ORIGIN_RPC', 'AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY', 'AWS_SESSION_TOKEN', 'AWS_REGION',
-      'AWS_ENDPOINT_URL', 'AWS_CHECKSUM_ALGORITHM'] && e.valueFrom.?secretKeyRef.?key.orValue('') == e.name &&
+      e.name in {{ $keys }} &&
+      e.valueFrom.?secretKeyRef.?key.orValue('') == e.name &&
       e.valueFrom.secretKeyRef.name == object.metadata.name :
       e.name == 'AWS_CA_BUNDLE' ? e.?value.orValue('') == '/etc/igra/config/s3-ca.crt' :
       e.name == 'AWS_WEB_IDENTITY_TOKEN_FILE' ? e.?value.orValue('') == '/etc/igra/identity/token' :
@@ -72,13 +75,15 @@ job also its key. */}}
     expression: >-
       (variables.container.?args.orValue([]) + variables.container.?env.orValue([]).map(e, e.?value.orValue('')))
       .all(text, !text.replace('$$', '').contains('$('))
-  - message: a companion may have no other volumes than its configuration, API token, certificates, AWS token, /tmp and own PVC, and the refill job its key
+  - message: a companion may have no other volumes than its configuration, variables, API token, certificates, AWS token, /tmp and own PVC, and the refill job its key
     expression: >-
       !has(object.spec.volumeClaimTemplates) && variables.pod.?volumes.orValue([]).all(v,
       v.name == 'config' ? v.?configMap.?name.orValue('') == object.metadata.name :
       v.name == 'data' ? v.?persistentVolumeClaim.?claimName.orValue('') == object.metadata.name :
       v.name == 'access' ? v.?secret.?items.orValue([]).map(i, i.key) == ['api.token'] &&
       v.secret.secretName == object.metadata.name :
+      v.name == 'variables' ? size(v.?secret.?items.orValue([])) > 0 && v.secret.secretName == object.metadata.name &&
+      v.secret.items.all(i, i.key in {{ $keys }}) :
       v.name == 'refill' ? object.metadata.name.endsWith('--reserve') &&
       v.?secret.?items.orValue([]).map(i, i.key + ' ' + i.path) == ['refill.key refill.key', 'refill.password refill.password'] :
       v.name == 'tls' ? v.?secret.?items.orValue([]).map(i, i.key) == ['tls.crt', 'ca.crt'] :

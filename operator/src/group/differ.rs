@@ -6,6 +6,10 @@
 //! - Its annotation has the hash of the intent. Only the hash shows that the intent has dropped a field.
 //! - It has every value of the intent, and its lists have the same length. Only this shows changes by others.
 //! - Its managedFields still contain our apply. Only this shows that another writer has taken over our fields.
+//!
+//! A platform's webhook may adjust the size and the tolerations of pods in every apply, so those changes are accepted.
+
+use std::borrow::Cow;
 
 use serde_json::{Map, Value};
 
@@ -19,6 +23,13 @@ pub(crate) const POD_FIELDS: &str = "/f:spec/f:template/f:spec";
 
 /// Maps that are compared as a whole. In a selector, for example, one more key would select other pods.
 const ATOMIC: [&str; 4] = ["selector", "matchLabels", "nodeSelector", "data"];
+
+/// The fields of a StatefulSet that a platform may adjust, each with its name among the managed fields. None of them
+/// gives access to a key.
+const ADJUSTABLE: [(&str, &str); 2] = [
+    ("/spec/template/spec/containers/0/resources", "\"f:resources\""),
+    ("/spec/template/spec/tolerations", "\"f:tolerations\""),
+];
 
 /// Puts the hash of an object into its annotation.
 pub fn sign(object: &mut Value) {
@@ -44,7 +55,34 @@ pub(crate) fn is_ours(entry: &Value) -> bool {
 
 /// The dotted path of the first field whose value in the live object is not that of the intent.
 pub fn first_difference(intent: &Value, live: &Value) -> Option<String> {
-    difference(intent, live, "")
+    let mut expected = Cow::Borrowed(intent);
+    for (pointer, managed) in ADJUSTABLE {
+        if let (Some(wanted), Some(found)) = (intent.pointer(pointer), live.pointer(pointer))
+            && wanted != found
+            && keeps(found, wanted)
+            && !is_managed_by_others(live, managed)
+        {
+            *expected.to_mut().pointer_mut(pointer).expect("the intent has this field") = found.clone();
+        }
+    }
+    difference(&expected, live, "")
+}
+
+/// Whether every key and every item of `wanted` is still there. Single values may differ.
+fn keeps(found: &Value, wanted: &Value) -> bool {
+    match (found, wanted) {
+        (Value::Object(found), Value::Object(wanted)) => {
+            wanted.iter().all(|(key, wanted)| found.get(key).is_some_and(|found| keeps(found, wanted)))
+        }
+        (Value::Array(found), Value::Array(wanted)) => wanted.iter().all(|item| found.contains(item)),
+        (_, _) => true,
+    }
+}
+
+/// A webhook's changes have no manager. Those of a person do, and an apply undoes them.
+fn is_managed_by_others(live: &Value, field: &str) -> bool {
+    let others = live["metadata"]["managedFields"].as_array().into_iter().flatten().filter(|it| !is_ours(it));
+    others.filter_map(|it| it["fieldsV1"].pointer(POD_FIELDS)).any(|pod| pod.to_string().contains(field))
 }
 
 /// The dotted path of a field that somebody added to a StatefulSet's pods and that the intent does not have. An apply
@@ -171,6 +209,27 @@ mod tests {
         assert_eq!(found(json!({"f:initContainers": {}})), told("initContainers"));
         let volume = json!({"f:volumes": {"k:{\"name\":\"other\"}": {}}});
         assert_eq!(found(volume), told("volumes[other]"));
+    }
+
+    #[test]
+    fn a_webhook_may_adjust_resources_and_tolerations_and_a_person_may_not() {
+        let set = |image: &str, requests: Value, tolerations: Value| {
+            let container = json!({"image": image, "resources": {"requests": requests}});
+            json!({"spec": {"template": {"spec": {"containers": [container], "tolerations": tolerations}}}})
+        };
+        let intent = set("a", json!({"memory": "64Mi"}), json!([{"key": "own"}]));
+        let (raised, more) = (json!({"memory": "1Gi", "cpu": "1"}), json!([{"key": "own"}, {"key": "arch"}]));
+        let mut edited = set("a", raised.clone(), more.clone());
+        let fields =
+            json!({"f:spec": {"f:template": {"f:spec": {"f:containers": {"k:{}": {"f:resources": {}}}}}}});
+        edited["metadata"] = json!({"managedFields": [{"manager": "kubectl", "fieldsV1": fields}]});
+        let differs = |live: Value| first_difference(&intent, &live).unwrap_or_default();
+
+        assert_eq!(differs(set("a", raised.clone(), more.clone())), "");
+        assert!(differs(edited).ends_with("requests.memory"));
+        assert!(differs(set("a", json!({}), more.clone())).ends_with("requests.memory"));
+        assert!(differs(set("a", raised.clone(), json!([{"key": "arch"}]))).contains("tolerations"));
+        assert!(differs(set("b", raised, more)).ends_with("image"));
     }
 
     #[test]

@@ -47,6 +47,9 @@ no other environment variables:
 no other volumes:
 - volume: {name: access, secret: {secretName: admin, items: [{key: api.token, path: api.token}]}}
 - volume: {name: access, secret: {secretName: OWN, items: [{key: refill.key, path: api.token}]}}
+- volume: {name: variables, secret: {secretName: OWN, items: null}}
+- volume: {name: variables, secret: {secretName: OWN, items: [{key: signing.key, path: ALLOW}]}}
+- volume: {name: variables, secret: {secretName: other--backup, items: [{key: ALLOW, path: ALLOW}]}}
 - volume: {name: refill, secret: {secretName: refill, items: null}}
 - volume: {name: refill, secret: {secretName: treasury-alpha, items: [{key: signing.key, path: refill.key}, {key: key.password, path: refill.password}]}}
 - volume: {name: keys, secret: {secretName: treasury-alpha, items: [{key: signing.key, path: a}, {key: transport.key, path: b}]}}

@@ -4,7 +4,7 @@ use std::{collections::BTreeSet, time::Duration};
 
 use futures::future::join_all;
 use igra_api::routes;
-use tokio::time::{sleep, timeout};
+use tokio::time::{Instant, sleep, timeout};
 
 use super::Job;
 use crate::connect::Signer;
@@ -12,6 +12,8 @@ use crate::connect::Signer;
 const EVERY: Duration = Duration::from_secs(2);
 /// One member that hangs must not hide a change at the others.
 const PATIENCE: Duration = Duration::from_secs(3);
+/// If no member responds for so long, the token or the certificate may have become invalid. A backup then shows the cause.
+const SILENCE: Duration = Duration::from_secs(30);
 
 /// The state of the group just before a backup read it.
 pub struct Seen {
@@ -31,8 +33,8 @@ pub async fn revisions(signers: &mut [Signer]) -> BTreeSet<(String, Option<Strin
 
 impl Seen {
     pub async fn until_outdated(&self, job: &Job) {
-        let mut signers = Vec::new();
-        loop {
+        let (mut signers, mut heard) = (Vec::new(), Instant::now());
+        while heard.elapsed() < SILENCE {
             let found = revisions(&mut signers).await;
             if !found.is_subset(&self.revisions) || job.files.policy_file() != self.policy_file {
                 return;
@@ -40,6 +42,8 @@ impl Seen {
             // This also picks up a new token or certificate.
             if found.is_empty() {
                 signers = job.source().await.map(|source| source.signers).unwrap_or_default();
+            } else {
+                heard = Instant::now();
             }
             sleep(EVERY).await;
         }

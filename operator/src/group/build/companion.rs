@@ -6,7 +6,10 @@
 
 use std::collections::BTreeMap;
 
-use igra_crds::PodSettings;
+use igra_crds::{
+    PodSettings,
+    role::{REFILL_DIR, VARIABLES_DIR},
+};
 use k8s_openapi::{
     api::{
         apps::v1::StatefulSet,
@@ -41,7 +44,6 @@ const IDENTITY_DIR: &str = "/etc/igra/identity";
 const IDENTITY_AUDIENCE: &str = "sts.amazonaws.com";
 const IDENTITY_SECONDS: i64 = 3_600;
 const CERTIFICATE_FILE: &str = "tls.crt";
-const REFILL_DIR: &str = "/etc/igra/refill";
 const REFILL_KEY_FILE: &str = "refill.key";
 const REFILL_PASSWORD_FILE: &str = "refill.password";
 
@@ -111,11 +113,11 @@ fn template(group: &ValidGroup, companion: &Companion, name: &str, is_ipv6: bool
     // A running companion follows the manifests in its ConfigMap, but may have read the CA only once.
     let restarts_for = (&pod, annotations, companion.files.get(S3_CA_FILE), &group.restart_revision);
     let hash = differ::hash_text(&serde_json::to_string(&restarts_for).expect("a pod is JSON"));
+    let own = [(names::TEMPLATE, hash), (names::DEFAULT_CONTAINER, names::COMPANION_CONTAINER.to_owned())];
+    let own = own.map(|(name, value)| (name.to_owned(), value));
     let metadata = ObjectMeta {
         labels: Some(names::companion_labels(&group.name, companion.role)),
-        annotations: Some(
-            annotations.clone().into_iter().chain([(names::TEMPLATE.to_owned(), hash)]).collect(),
-        ),
+        annotations: Some(annotations.clone().into_iter().chain(own).collect()),
         ..ObjectMeta::default()
     };
     PodTemplateSpec { metadata: Some(metadata), spec: Some(pod) }
@@ -130,6 +132,11 @@ fn volumes(group: &ValidGroup, companion: &Companion, name: &str) -> Vec<(Volume
         ..Volume::default()
     };
     let mut volumes = vec![mounted(config, CONFIG_DIR, Some(true)), mounted(tmp, "/tmp", None)];
+    // A running container keeps its variables. The same keys as files show the companion when to restart.
+    let from_secret =
+        companion.variables.iter().filter(|(_, value)| matches!(value, Variable::Secret { .. }));
+    let keys = Vec::from_iter(from_secret.map(|(key, _)| *key));
+    volumes.push(mounted(optional(workload::secret("variables", name, &keys)), VARIABLES_DIR, Some(true)));
     if companion.needs_token {
         volumes.push(mounted(workload::secret("access", name, &[TOKEN_FILE]), ACCESS_DIR, Some(true)));
     }
@@ -139,9 +146,7 @@ fn volumes(group: &ValidGroup, companion: &Companion, name: &str) -> Vec<(Volume
         ("refill", &companion.refill_secret, [REFILL_KEY_FILE, REFILL_PASSWORD_FILE], REFILL_DIR),
     ] {
         let Some(secret) = secret else { continue };
-        let mut volume = workload::secret(volume, secret, &files);
-        volume.secret.get_or_insert_default().optional = Some(true);
-        volumes.push(mounted(volume, folder, Some(true)));
+        volumes.push(mounted(optional(workload::secret(volume, secret, &files)), folder, Some(true)));
     }
     if companion.role_arn.is_some() {
         let token = workload::account_token("identity", IDENTITY_AUDIENCE.to_owned(), IDENTITY_SECONDS);
@@ -151,6 +156,11 @@ fn volumes(group: &ValidGroup, companion: &Companion, name: &str) -> Vec<(Volume
         volumes.push(mounted(workload::data(name.to_owned()), DATA_DIR, None));
     }
     volumes
+}
+
+fn optional(mut volume: Volume) -> Volume {
+    volume.secret.get_or_insert_default().optional = Some(true);
+    volume
 }
 
 fn args(group: &ValidGroup, companion: &Companion, secret: &str, is_ipv6: bool) -> Vec<String> {

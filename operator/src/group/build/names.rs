@@ -9,6 +9,8 @@ use igra_crds::role::Role;
 use super::labels::{API_SERVICE_SUFFIX, COMPANION_LABEL};
 use crate::group::validate::ValidGroup;
 
+/// Annotation of pods: the container that `kubectl exec` and `kubectl logs` choose, even if a webhook adds a sidecar.
+pub(crate) const DEFAULT_CONTAINER: &str = "kubectl.kubernetes.io/default-container";
 /// Annotation of pod templates and pods: a hash of everything that the operator wants a pod to be.
 pub const TEMPLATE: &str = "igra.dev/template";
 /// Annotation of pod templates and pods: the name of the ConfigMap from which the signer starts.

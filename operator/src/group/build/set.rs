@@ -78,6 +78,7 @@ fn template(group: &ValidGroup, member: &ValidMember, local: &Local, start_confi
     let annotations = template.metadata.get_or_insert_default().annotations.get_or_insert_default();
     annotations.extend(vault_port.map(|port| (names::VAULT_PORT.to_owned(), port.to_string())));
     annotations.extend([
+        (names::DEFAULT_CONTAINER.to_owned(), names::SIGNER_CONTAINER.to_owned()),
         (names::KASPA_PORTS.to_owned(), ports.join(",")),
         (names::TEMPLATE.to_owned(), hash),
         (names::START_CONFIG.to_owned(), start_config.to_owned()),

@@ -9,7 +9,7 @@ use serde_json::json;
 use super::{
     describe::{POLICY_MANIFEST, describe, manifest},
     description::Companion,
-    status::{Seen, is_stranded, verdict},
+    status::{Seen, beside, is_stranded, verdict},
 };
 use crate::{
     Error,
@@ -46,13 +46,12 @@ pub(crate) async fn reconcile(
         let verdict = if object.spec.suspend {
             let also = obstacle.map(|(_, _, words)| format!("; {words}")).unwrap_or_default();
             (ConditionStatus::False, Reason::Suspended, format!("the group is suspended{also}"))
-        } else if let Some(obstacle) = obstacle {
-            obstacle
         } else {
             let seen = see(cache, &Key::of(object), role);
             let pod = seen.pod.as_ref().zip(seen.set.as_ref());
-            extras.waits |= pod.is_some_and(|(pod, set)| !is_running(pod) || is_outdated(pod, set));
-            verdict(&seen, &role.object_name(&object.name_any()), now)
+            extras.waits |=
+                obstacle.is_none() && pod.is_some_and(|(pod, set)| !is_running(pod) || is_outdated(pod, set));
+            beside(verdict(&seen, &role.object_name(&object.name_any()), now), obstacle)
         };
         extras.conditions.push((role.condition(), verdict));
     }

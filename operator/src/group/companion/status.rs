@@ -45,6 +45,17 @@ pub(super) fn verdict(seen: &Seen, secret: &str, now: Timestamp) -> Verdict {
     ((reason == Reason::Working).into(), reason, message)
 }
 
+/// Joins the pod's verdict with the reason why the companion's objects are not as declared. Neither hides the other.
+pub(super) fn beside(of_pod: Verdict, obstacle: Option<Verdict>) -> Verdict {
+    match (of_pod, obstacle) {
+        ((status, Reason::Failing, failure), Some((_, reason, obstacle))) => {
+            let reason = if reason == Reason::ForeignFields { Reason::Failing } else { reason };
+            (status, reason, format!("{obstacle}; {failure}"))
+        }
+        (of_pod, obstacle) => obstacle.unwrap_or(of_pod),
+    }
+}
+
 /// Whether a deleted pod is still there long after its grace period.
 pub(super) fn is_stranded(pod: &Pod, now: Timestamp) -> bool {
     let end = pod.metadata.deletion_timestamp.as_ref();
@@ -54,4 +65,20 @@ pub(super) fn is_stranded(pod: &Pod, now: Timestamp) -> bool {
 fn cannot_start(pod: &Pod, now: Timestamp) -> bool {
     main_container(pod).is_some_and(|container| container.restart_count > 0)
         || !is_running(pod) && age_seconds(pod, now) >= LATE_SECONDS
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_obstacle_does_not_hide_that_the_pod_fails() {
+        let said = |reason, words: &str| (ConditionStatus::False, reason, words.to_owned());
+        let (failing, foreign) = (said(Reason::Failing, "403"), said(Reason::ForeignFields, "env"));
+
+        assert_eq!(beside(failing.clone(), Some(foreign.clone())), said(Reason::Failing, "env; 403"));
+        let invalid = Some(said(Reason::InvalidSpec, "every"));
+        assert_eq!(beside(failing, invalid), said(Reason::InvalidSpec, "every; 403"));
+        assert_eq!(beside(said(Reason::Starting, ""), Some(foreign.clone())), foreign);
+    }
 }

@@ -32,7 +32,9 @@ fn a_companion_gets_only_its_own_credentials_whichever_secret_an_editor_names() 
         let files = each(&pod["volumes"])
             .map(|volume| &volume["secret"])
             .flat_map(|secret| each(&secret["items"]).map(|item| json!([secret["secretName"], item["key"]])));
-        let mut expected = vec![[own.as_str(), "api.token"], ["tls", "tls.crt"], ["tls", "ca.crt"]];
+        let variables = each(&pod["containers"][0]["env"]).filter(|it| it["value"].is_null());
+        let mut expected = Vec::from_iter(variables.map(|it| [own.as_str(), it["name"].as_str().unwrap()]));
+        expected.extend([[own.as_str(), "api.token"], ["tls", "tls.crt"], ["tls", "ca.crt"]]);
         if role == Role::Reserve {
             expected.extend([["treasury-alpha", "refill.key"], ["treasury-alpha", "refill.password"]]);
         }

@@ -49,6 +49,33 @@ async fn old_backups_give_way_to_new_ones_but_not_to_restarts_or_to_members_with
     assert_eq!(after_loss, before_loss);
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes a minute; cargo xtask test --only long-tests"]
+async fn a_token_that_stops_working_shows_long_before_the_next_backup() {
+    let options = TestbedOptions::new(Profile::Production, Sompi(1_000 * SOMPI_PER_KAS));
+    let work = async |testbed: &mut Testbed| {
+        let fleet = &testbed.fleet;
+        write_manifests(fleet)?;
+        let mut job = Job::start(fleet, Some("1h"))?;
+        job.until(SAVED).await?;
+        for signer in &fleet.signers {
+            let tokens = signer.change_config(|_| {})?.api.tokens_file.unwrap();
+            fs::write(
+                tokens,
+                "tokens: [{name: other, roles: [read], token: another-token-of-enough-length}]",
+            )?;
+        }
+
+        job.until("the last backup has failed").await?;
+
+        Ok(job.log)
+    };
+
+    let log = Testbed::run(&options, pending(), work).await.unwrap().unwrap();
+
+    assert!(log.contains("token"), "{log}");
+}
+
 async fn lose_all_databases(fleet: &mut Fleet) -> Result<()> {
     for signer in &mut fleet.signers {
         signer.kill().await?;
