@@ -281,7 +281,7 @@ pub struct LocalMember {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key_password_secret_ref: Option<LocalRef>,
     /// The Vault server that unwraps this member's keys when its signer starts. `igra keys wrap` wraps the keys. The
-    /// audience of the member's token depends on `address`, `ca` and the mounts, so update the role in Vault before you
+    /// audience of the member's token depends on `address`, `ca`, `namespace` and the mounts, so update the role in Vault before you
     /// change one of them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub vault: Option<VaultSpec>,

@@ -5,6 +5,7 @@ use kube::KubeSchema;
 use serde::{Deserialize, Serialize};
 
 const PATH_SEGMENT: &str = "^[A-Za-z0-9][A-Za-z0-9_.-]*$";
+const PATH: &str = "^[A-Za-z0-9][A-Za-z0-9_.-]*(/[A-Za-z0-9][A-Za-z0-9_.-]*)*$";
 
 /// A Vault server, and one member's role and transit key in it. It converts to and from [`VaultSettings`].
 #[derive(KubeSchema, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -17,13 +18,17 @@ pub struct VaultSpec {
     /// The PEM certificates of the only CAs that the member trusts for this server.
     #[schemars(length(min = 1, max = 16384))]
     pub ca: String,
+    /// The namespace in Vault Enterprise or HCP Vault, such as `admin`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 255), pattern(PATH))]
+    pub namespace: Option<String>,
     /// The mount path of the JWT auth method.
     #[serde(default = "auth_mount")]
-    #[schemars(length(max = 255), pattern(PATH_SEGMENT))]
+    #[schemars(length(max = 255), pattern(PATH))]
     pub auth_mount: String,
     /// The mount path of the transit engine.
     #[serde(default = "transit_mount")]
-    #[schemars(length(max = 255), pattern(PATH_SEGMENT))]
+    #[schemars(length(max = 255), pattern(PATH))]
     pub transit_mount: String,
     /// The role with which the member logs in. Bind it to the member's ServiceAccount, `GROUP-MEMBER`.
     #[schemars(length(max = 255), pattern(PATH_SEGMENT))]
@@ -34,8 +39,9 @@ pub struct VaultSpec {
 }
 
 impl From<VaultSpec> for VaultSettings {
-    fn from(VaultSpec { address, ca, auth_mount, transit_mount, role, key }: VaultSpec) -> Self {
+    fn from(VaultSpec { address, ca, namespace, auth_mount, transit_mount, role, key }: VaultSpec) -> Self {
         let mut settings = Self::new(address, ca, role, key);
+        settings.namespace = namespace;
         settings.auth_mount = auth_mount;
         settings.transit_mount = transit_mount;
         settings
@@ -43,8 +49,10 @@ impl From<VaultSpec> for VaultSettings {
 }
 
 impl From<VaultSettings> for VaultSpec {
-    fn from(VaultSettings { address, ca, auth_mount, transit_mount, role, key, .. }: VaultSettings) -> Self {
-        Self { address, ca, auth_mount, transit_mount, role, key }
+    fn from(
+        VaultSettings { address, ca, namespace, auth_mount, transit_mount, role, key, .. }: VaultSettings,
+    ) -> Self {
+        Self { address, ca, namespace, auth_mount, transit_mount, role, key }
     }
 }
 

@@ -47,6 +47,21 @@ tests:
           quarantined, or without a synced Kaspa node.
         runbook: docs/runbook.md#a-group-cannot-pay
 
+# Vault fails one test of alpha, and every test of beta.
+- interval: 1m
+  input_series:
+  - {series: 'igra_vault_failing{namespace="treasury", group="desk", member="alpha"}', values: 0+0x8 1 1 0}
+  - {series: 'igra_vault_failing{namespace="treasury", group="desk", member="beta"}', values: 0 1+0x10}
+  alert_rule_test:
+  - alertname: IgraVaultFailing
+    eval_time: 10m
+    exp_alerts:
+    - exp_labels: {namespace: treasury, group: desk, member: beta, severity: warning}
+      exp_annotations:
+        summary: Vault does not accept the login of signer beta of group desk
+        description: The signer beta of treasury/desk keeps paying, but could not start again.
+        runbook: docs/runbook.md#a-signer-waits-for-vault
+
 # A member is cut off from the others, and they pay.
 - interval: 1m
   input_series:

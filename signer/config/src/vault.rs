@@ -18,6 +18,9 @@ pub struct VaultSettings {
     pub address: String,
     /// The certificates of the only CAs that are trusted for this server, as PEM text.
     pub ca: String,
+    /// The namespace in Vault Enterprise or HCP Vault, such as `admin`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub namespace: Option<String>,
     /// The mount path of the JWT auth method.
     #[serde(default = "auth_mount")]
     pub auth_mount: String,
@@ -41,6 +44,7 @@ impl VaultSettings {
         Self {
             address: address.into(),
             ca: ca.into(),
+            namespace: None,
             auth_mount: auth_mount(),
             transit_mount: transit_mount(),
             role: role.into(),
@@ -51,7 +55,7 @@ impl VaultSettings {
     /// Checks the form of each field. The problem names the field, and its file is empty.
     pub fn check(&self) -> Result<(), Problem> {
         let fail = |key: &str, what: &str| Err(Problem::at(Path::new(""), key, what));
-        let Self { address: _, ca, auth_mount, transit_mount, role, key } = self;
+        let Self { address: _, ca, namespace, auth_mount, transit_mount, role, key } = self;
         if self.port().is_none() {
             return fail("address", "must have the form https://host or https://host:port");
         }
@@ -61,13 +65,22 @@ impl VaultSettings {
         if !ca.contains("-----BEGIN CERTIFICATE-----") {
             return fail("ca", "must be the text of a PEM certificate, not a file name or base64");
         }
-        let names =
-            [("authMount", auth_mount), ("transitMount", transit_mount), ("role", role), ("key", key)];
-        let Some((field, _)) = names.into_iter().find(|(_, name)| !is_path_segment(name)) else {
-            return Ok(());
-        };
         let rule = "letters, digits, '_', '.' or '-', and start with a letter or digit";
-        fail(field, &format!("must have 1 to {MAX_NAME_BYTES} {rule}"))
+        let mounts = [("authMount", auth_mount), ("transitMount", transit_mount)];
+        for (field, path) in mounts.into_iter().chain(namespace.iter().map(|it| ("namespace", it))) {
+            if path.len() > MAX_NAME_BYTES || !path.split('/').all(is_path_segment) {
+                return fail(
+                    field,
+                    &format!(
+                        "must have up to {MAX_NAME_BYTES} bytes. Its parts between slashes must have {rule}"
+                    ),
+                );
+            }
+        }
+        match [("role", role), ("key", key)].into_iter().find(|(_, name)| !is_path_segment(name)) {
+            Some((field, _)) => fail(field, &format!("must have 1 to {MAX_NAME_BYTES} {rule}")),
+            None => Ok(()),
+        }
     }
 
     /// The server's TCP port. `None` if the address is malformed.
@@ -82,7 +95,9 @@ impl VaultSettings {
     pub fn audience(&self) -> String {
         // YAML and editors change the line endings of a certificate.
         let ca: String = self.ca.split_ascii_whitespace().collect();
-        let text = [self.origin(), &self.auth_mount, &self.transit_mount, &ca].join("\n");
+        let mut parts = vec![self.origin(), &self.auth_mount, &self.transit_mount, &ca];
+        parts.extend(self.namespace.as_deref());
+        let text = parts.join("\n");
         format!("igra:{}", hex::encode(Sha256::digest(text)))
     }
 
@@ -122,7 +137,7 @@ mod tests {
         {
             assert_eq!(with(field, value).audience(), audience, "{field}");
         }
-        for field in ["address", "ca", "authMount", "transitMount"] {
+        for field in ["address", "ca", "namespace", "authMount", "transitMount"] {
             assert_ne!(with(field, "other").audience(), audience, "{field}");
         }
     }
@@ -137,6 +152,13 @@ mod tests {
     }
 
     #[test]
+    fn a_mount_or_a_namespace_may_be_nested() {
+        for field in ["authMount", "transitMount", "namespace"] {
+            assert_eq!(with(field, "clusters/prod").check(), Ok(()));
+        }
+    }
+
+    #[test]
     fn a_malformed_field_is_named() {
         for (field, value) in [
             ("address", "http://vault:8200"),
@@ -146,7 +168,10 @@ mod tests {
             ("ca", "ca.crt"),
             ("ca", &format!("{CA}-----BEGIN PRIVATE KEY-----")),
             ("authMount", ".."),
-            ("transitMount", "a/b"),
+            ("transitMount", "a/../b"),
+            ("transitMount", "a/"),
+            ("namespace", "a\nb"),
+            ("key", "a/b"),
             ("role", ""),
             ("key", "a?b"),
         ] {

@@ -31,6 +31,8 @@ pub use protect::forbid_core_dumps;
 pub use seal::BackupSeal;
 pub use secret::Secret;
 pub use signing::SigningKey;
+#[doc(hidden)]
+pub use source::vault::test_vault_login;
 pub use token::new_token;
 pub use transit::{Transit, VaultError, is_wrapped};
 pub use transport::TransportKey;

@@ -5,7 +5,7 @@ pub(crate) mod vault;
 
 use std::path::Path;
 
-use igra_config::{KeysConfig, defaults::VAULT_TOKEN_FILE};
+use igra_config::KeysConfig;
 use zeroize::Zeroizing;
 
 use crate::KeyError;
@@ -17,7 +17,8 @@ pub(crate) trait KeySource {
 }
 
 pub(crate) fn of(keys: &KeysConfig) -> Box<dyn KeySource + '_> {
-    let Some(settings) = &keys.vault else { return Box::new(file::Files) };
-    let token_file = keys.vault_token_file.as_deref().unwrap_or(Path::new(VAULT_TOKEN_FILE));
-    Box::new(vault::WrappedFiles { settings, token_file })
+    match vault::WrappedFiles::of(keys) {
+        Some(wrapped) => Box::new(wrapped),
+        None => Box::new(file::Files),
+    }
 }

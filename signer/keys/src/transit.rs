@@ -87,7 +87,7 @@ impl Transit {
         if is_ciphertext(ciphertext) { Ok(ciphertext) } else { Err(VaultError::Ciphertext) }
     }
 
-    async fn login(&self, jwt: &str) -> Result<Zeroizing<String>, VaultError> {
+    pub(crate) async fn login(&self, jwt: &str) -> Result<Zeroizing<String>, VaultError> {
         let (VaultSettings { auth_mount, role, .. }, audience) = (&self.settings, self.settings.audience());
         // Whoever changes the settings under a pod must not receive the token that was issued for the former ones.
         if !claims(jwt).is_some_and(|claims| [json!(audience), json!([audience])].contains(&claims["aud"])) {

@@ -1,4 +1,5 @@
-//! Loads a starting signer's keys, and waits for as long as Vault does not unwrap them.
+//! Loads a starting signer's keys, and waits for as long as Vault does not unwrap them. Afterwards it tests that Vault
+//! still accepts the login.
 
 use std::{fs, path::Path, time::Duration};
 
@@ -8,7 +9,7 @@ use zeroize::Zeroizing;
 
 use crate::{
     error::RunError,
-    health::{CheckStatus, Health},
+    health::{CheckStatus, Concern, Health},
     keys::{KeyError, SigningKey, TransportKey},
     log::in_one_line,
     metrics::{ErrorKind, Metrics},
@@ -16,6 +17,7 @@ use crate::{
 
 const FIRST_PAUSE: Duration = Duration::from_secs(1);
 const LONGEST_PAUSE: Duration = Duration::from_secs(10);
+const REHEARSE_EVERY: Duration = Duration::from_secs(60);
 
 /// A refusal is retried like an outage, because it is usually fixed in Vault, where nobody restarts the signer.
 pub(super) async fn load(
@@ -46,6 +48,27 @@ pub(super) async fn load(
     }
 }
 
+/// Logs in to Vault from time to time, so that a deleted role shows before the next restart. No key crosses the network
+/// for this test.
+pub(super) async fn rehearse(keys: KeysConfig, concern: Concern, metrics: Metrics) {
+    let mut error: Option<String> = None;
+    loop {
+        metrics.process.vault_fails(error.is_some());
+        concern.set(Some(match error {
+            None => (CheckStatus::Pass, "Vault accepts this member's login".to_owned()),
+            Some(error) => {
+                tracing::warn!(error, "the signer could not start again");
+                (
+                    CheckStatus::Warn,
+                    format!("do not restart this member, because it could not start: {error}"),
+                )
+            }
+        }));
+        sleep(REHEARSE_EVERY).await;
+        error = igra_keys::test_vault_login(&keys).await.err().map(|error| in_one_line(&error));
+    }
+}
+
 /// A member gets its Vault settings before its wrapped keys, so it also starts with keys that are not wrapped.
 fn wrapping(keys: &KeysConfig) -> (CheckStatus, String) {
     if is_wrapped(&keys.signing_key_file) && is_wrapped(&keys.transport_key_file) {
@@ -57,7 +80,7 @@ fn wrapping(keys: &KeysConfig) -> (CheckStatus, String) {
     )
 }
 
-fn is_wrapped(file: &Path) -> bool {
+pub(super) fn is_wrapped(file: &Path) -> bool {
     fs::read(file).map(Zeroizing::new).is_ok_and(|text| igra_keys::is_wrapped(&text))
 }
 

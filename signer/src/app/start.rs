@@ -242,6 +242,10 @@ async fn assemble(
         let folder = Folder::new(events.folder.clone(), api.clone());
         tasks.spawn("the events.folder watcher", event_folder::watch(folder, checks.folder.clone()));
     }
+    if keys::is_wrapped(&config.keys.signing_key_file) {
+        let rehearsal = keys::rehearse(config.keys.clone(), checks.vault_login.clone(), metrics.clone());
+        tasks.spawn("the Vault login check", rehearsal);
+    }
     let tls = config.api.tls.as_ref().map(|files| {
         let watch = CertificateWatch::open(files, checks.certificate.clone(), metrics.clone());
         let newest = watch.newest();

@@ -56,6 +56,8 @@ pub(crate) struct Checks {
     pub(crate) folder: Concern,
     /// Set only if the API has TLS.
     pub(crate) certificate: Concern,
+    /// Set only if the keys are wrapped.
+    pub(crate) vault_login: Concern,
 }
 
 impl Checks {
@@ -70,7 +72,7 @@ impl Checks {
     ) -> Self {
         let (store, metrics) = (store.clone(), metrics.clone());
         let storage = Arc::new(Mutex::new(Storage { store, metrics, disk, last: None, running: None }));
-        let (standing, policy, tokens, audit, folder, certificate) = Default::default();
+        let (standing, policy, tokens, audit, folder, certificate, vault_login) = Default::default();
         Self {
             group: group.clone(),
             storage,
@@ -83,6 +85,7 @@ impl Checks {
             audit,
             folder,
             certificate,
+            vault_login,
         }
     }
 
@@ -140,7 +143,9 @@ impl Checks {
             checks.push(check.with("maxSompiPerGram", high.max_sompi_per_gram));
         }
         checks.extend(self.reserve.view().map(|view| reserve(&view.status(utc_now()))));
-        for (name, concern) in [("folder", &self.folder), ("certificate", &self.certificate)] {
+        for (name, concern) in
+            [("folder", &self.folder), ("certificate", &self.certificate), ("vault-login", &self.vault_login)]
+        {
             if let Some(verdict) = concern.get() {
                 checks.push(Check::timed(name, async { verdict }).await);
             }

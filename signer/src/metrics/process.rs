@@ -18,6 +18,7 @@ pub struct ProcessGauges {
     file_refused: IntGaugeVec,
     last_backup: IntGauge,
     certificate_end: OptionalGauge,
+    vault_failing: OptionalGauge,
     feed_through: IntGauge,
     feed_gaps: IntGauge,
 }
@@ -44,6 +45,11 @@ impl ProcessGauges {
                 r,
                 "igra_certificate_end_timestamp_seconds",
                 "When the API's TLS certificate expires.",
+            ),
+            vault_failing: OptionalGauge::new(
+                r,
+                "igra_vault_failing",
+                "1 while Vault fails the signer's test of its login.",
             ),
             memory_used: gauge(r, "memory_used_bytes", "Memory in use that the kernel cannot reclaim."),
             memory_limit: OptionalGauge::new(r, "igra_memory_limit_bytes", "The container's memory limit."),
@@ -84,6 +90,10 @@ impl ProcessGauges {
     /// In seconds since 1970.
     pub fn certificate_ends(&self, time: Option<u64>) {
         self.certificate_end.set(time);
+    }
+
+    pub(crate) fn vault_fails(&self, fails: bool) {
+        self.vault_failing.set(Some(fails.into()));
     }
 
     /// The time up to which the books go, and how many gaps they have.

@@ -89,11 +89,13 @@ impl Setup {
     /// All names are checked, so none needs quoting.
     fn script(&self) -> String {
         let Self { name, role: body, policy, wrap_policy, .. } = self;
-        let VaultSettings { auth_mount, transit_mount, role, key, .. } = &self.vault;
+        let VaultSettings { namespace, auth_mount, transit_mount, role, key, .. } = &self.vault;
+        let namespace =
+            String::from_iter(namespace.iter().map(|it| format!("export VAULT_NAMESPACE={it}\n")));
         format!(
             "
 # The member {name}. Give the policy {role}_wrap to the person who holds its key backup.
-vault write -f {transit_mount}/keys/{key}
+{namespace}vault write -f {transit_mount}/keys/{key}
 echo '{policy}' | vault policy write {role} -
 echo '{wrap_policy}' | vault policy write {role}_wrap -
 vault write auth/{auth_mount}/role/{role} - <<'END'

@@ -2,7 +2,7 @@
 
 use std::{fs, panic::resume_unwind, path::Path, thread};
 
-use igra_config::VaultSettings;
+use igra_config::{KeysConfig, VaultSettings, defaults::VAULT_TOKEN_FILE};
 use zeroize::Zeroizing;
 
 use super::{KeySource, file::Files};
@@ -12,6 +12,12 @@ use crate::{KeyError, Transit, VaultError, is_wrapped};
 pub(crate) struct WrappedFiles<'a> {
     pub(crate) settings: &'a VaultSettings,
     pub(crate) token_file: &'a Path,
+}
+
+/// Logs in to Vault as a starting signer does, but unwraps no key. Without `keys.vault`, it succeeds.
+pub async fn test_vault_login(keys: &KeysConfig) -> Result<(), VaultError> {
+    let Some(source) = WrappedFiles::of(keys) else { return Ok(()) };
+    Transit::new(source.settings)?.login(source.jwt()?.trim()).await.map(drop)
 }
 
 impl KeySource for WrappedFiles<'_> {
@@ -29,17 +35,26 @@ impl KeySource for WrappedFiles<'_> {
     }
 }
 
-impl WrappedFiles<'_> {
+impl<'a> WrappedFiles<'a> {
+    pub(crate) fn of(keys: &'a KeysConfig) -> Option<Self> {
+        let token_file = keys.vault_token_file.as_deref().unwrap_or(Path::new(VAULT_TOKEN_FILE));
+        Some(Self { settings: keys.vault.as_ref()?, token_file })
+    }
+
     fn unwrap(&self, wrapped: &str) -> Result<Zeroizing<Vec<u8>>, VaultError> {
-        // The kubelet replaces the token every few minutes.
-        let jwt = fs::read_to_string(self.token_file)
-            .map(Zeroizing::new)
-            .map_err(|source| VaultError::TokenFile { file: self.token_file.to_owned(), source })?;
+        let jwt = self.jwt()?;
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
         let runtime = runtime.map_err(|error| VaultError::Client(error.into()))?;
         let text = runtime.block_on(async { Transit::new(self.settings)?.unwrap(&jwt, wrapped).await });
         // A DNS lookup that hangs must not outlast the request's timeout.
         runtime.shutdown_background();
         text
+    }
+
+    /// The kubelet replaces the token every few minutes.
+    fn jwt(&self) -> Result<Zeroizing<String>, VaultError> {
+        fs::read_to_string(self.token_file)
+            .map(Zeroizing::new)
+            .map_err(|source| VaultError::TokenFile { file: self.token_file.to_owned(), source })
     }
 }

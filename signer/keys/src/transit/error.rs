@@ -38,7 +38,7 @@ pub enum VaultError {
     Ciphertext,
     /// The file was wrapped under settings with another audience. Nothing was sent.
     #[error(
-        "the key was wrapped for another Vault address, CA or mount: revert the settings, or run `igra keys wrap`"
+        "the key was wrapped for another Vault address, CA, namespace or mount: revert the settings, or run `igra keys wrap`"
     )]
     OtherServer,
     /// No complete response arrived.
@@ -69,8 +69,6 @@ pub enum VaultError {
         advice: String,
     },
     /// The response with this HTTP status is a redirect, or lacks the expected fields.
-    #[error(
-        "unexpected response with HTTP status {0}: set address to Vault's active node or its load balancer"
-    )]
+    #[error("unexpected response with HTTP status {0}: check that Vault itself responds at this address")]
     Response(u16),
 }

@@ -10,11 +10,15 @@ use rustls::{
     pki_types::{CertificateDer, pem::PemObject},
 };
 use serde::{Deserialize, de::DeserializeOwned};
+use tokio::time::sleep;
 use zeroize::Zeroizing;
 
 use super::error::VaultError;
 
 const TIMEOUT: Duration = Duration::from_secs(10);
+/// The pauses before a request is repeated. A standby responds with 412 until it has learnt of a new token.
+const PAUSES: [Duration; 4] =
+    [Duration::from_millis(100), Duration::from_millis(400), Duration::from_secs(1), Duration::from_secs(2)];
 const MAX_RESPONSE_BYTES: usize = 64 * 1024;
 const MAX_MESSAGE_CHARS: usize = 200;
 /// A message that shares this many consecutive bytes with a secret quotes it.
@@ -23,7 +27,10 @@ const QUOTE_BYTES: usize = 12;
 pub(super) struct Http {
     client: Client,
     origin: String,
+    namespace: Option<String>,
 }
+
+type Response = (StatusCode, Zeroizing<Vec<u8>>);
 
 pub(super) struct Request<'a> {
     /// The path below `/v1/`.
@@ -54,12 +61,12 @@ impl Http {
             .timeout(TIMEOUT)
             .build()
             .map_err(|error| VaultError::Client(error.into()))?;
-        Ok(Self { client, origin: settings.origin().to_owned() })
+        Ok(Self { client, origin: settings.origin().to_owned(), namespace: settings.namespace.clone() })
     }
 
     pub(super) async fn post<T: DeserializeOwned>(&self, request: Request<'_>) -> Result<T, VaultError> {
-        let (status, body) = self.send(&request).await?;
-        if status.is_client_error() || status.is_server_error() {
+        let (status, body) = repeat(|| self.send(&request)).await?;
+        if is_passing(status) || status.is_client_error() {
             return Err(refusal(request, status, &body));
         }
         // The parser's error may quote the body.
@@ -67,10 +74,13 @@ impl Http {
         parsed.ok_or(VaultError::Response(status.as_u16()))
     }
 
-    async fn send(&self, request: &Request<'_>) -> Result<(StatusCode, Zeroizing<Vec<u8>>), VaultError> {
+    async fn send(&self, request: &Request<'_>) -> Result<Response, VaultError> {
         let mut fields = BTreeMap::from([request.secret]);
         fields.extend(request.role.map(|role| ("role", role)));
         let mut post = self.client.post(format!("{}/v1/{}", self.origin, request.path)).json(&fields);
+        if let Some(namespace) = &self.namespace {
+            post = post.header("X-Vault-Namespace", namespace);
+        }
         if let Some(token) = request.token {
             let mut value = HeaderValue::from_str(token)
                 .ok()
@@ -94,10 +104,41 @@ impl Http {
         let cause = successors(Some(error), |&error| error.source()).last().unwrap_or(error).to_string();
         // The error of rustls is inside nested I/O errors, which `source` skips.
         match cause.strip_prefix("invalid peer certificate: ") {
+            // rustls has no variant for this.
+            Some(why) if why.contains("CaUsedAsEndEntity") => VaultError::Certificate(
+                "it is marked as a CA: create it with `openssl req -addext basicConstraints=critical,CA:FALSE`"
+                    .to_owned(),
+            ),
             Some(why) => VaultError::Certificate(why.to_owned()),
             None => VaultError::Unreachable { address: self.origin.clone(), cause },
         }
     }
+}
+
+/// Sends the same request again while Vault is briefly unavailable.
+async fn repeat<F>(send: impl Fn() -> F) -> Result<Response, VaultError>
+where
+    F: Future<Output = Result<Response, VaultError>>,
+{
+    let mut response = send().await?;
+    for pause in PAUSES {
+        if !is_passing(response.0) {
+            break;
+        }
+        sleep(pause).await;
+        let next = send().await?;
+        // A request that failed halfway may have spent the login's only use.
+        if response.0.is_server_error() && next.0 == StatusCode::FORBIDDEN {
+            break;
+        }
+        response = next;
+    }
+    Ok(response)
+}
+
+/// Whether the status says nothing about the request. A standby that has lost its leader responds with 307.
+fn is_passing(status: StatusCode) -> bool {
+    matches!(status.as_u16(), 307 | 412 | 429 | 500..)
 }
 
 fn tls(ca: &str) -> Result<ClientConfig, VaultError> {
@@ -123,7 +164,7 @@ fn refusal(request: Request<'_>, status: StatusCode, body: &[u8]) -> VaultError 
     };
     match status.as_u16() {
         503 if reason.contains("sealed") => VaultError::Sealed,
-        429 | 502..=504 => VaultError::Unavailable(reason),
+        _ if is_passing(status) => VaultError::Unavailable(reason),
         _ => VaultError::Refused { request: request.name, reason, advice: request.advice },
     }
 }
@@ -144,7 +185,29 @@ fn message(body: &[u8], secrets: [&str; 2]) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
+    use std::{cell::RefCell, future::ready};
+
     use super::*;
+
+    #[tokio::test(start_paused = true)]
+    async fn a_request_is_repeated_while_vault_is_briefly_unavailable() {
+        for (statuses, last, is_unavailable) in [
+            (&[412, 412, 200][..], 200, false),
+            (&[307, 429, 500, 503, 200], 200, false),
+            (&[412, 403], 403, false),
+            (&[400], 400, false),
+            (&[307; 5], 307, true),
+            (&[500, 403], 500, true),
+        ] {
+            let left = RefCell::new(statuses.iter().map(|status| StatusCode::from_u16(*status).unwrap()));
+            let send = || ready(Ok((left.borrow_mut().next().unwrap(), Zeroizing::default())));
+
+            let (status, _) = repeat(send).await.unwrap();
+
+            assert_eq!((status.as_u16(), is_passing(status)), (last, is_unavailable), "{statuses:?}");
+            assert_eq!(left.borrow().len(), 0, "{statuses:?}");
+        }
+    }
 
     #[test]
     fn a_message_is_repeated_in_one_line_unless_it_quotes_part_of_a_secret() {

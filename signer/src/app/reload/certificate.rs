@@ -1,19 +1,23 @@
 //! Reads the API's certificate, and reads it again when it is renewed. The API is closed to the network until a valid one
 //! was read.
 
-use std::error::Error;
+use std::{error::Error, time::Duration};
 
 use igra_config::TlsConfig;
-use tokio::sync::watch;
+use igra_core::UnixSeconds;
+use tokio::{sync::watch, time::sleep};
 use zeroize::Zeroizing;
 
 use crate::{
     api::server::tls::{Certificate, Newest},
+    date::{time, utc_now},
     health::{CheckStatus, Concern},
     log::in_one_line,
     metrics::{ErrorKind, Metrics, WatchedFile},
     watched_file::Reread,
 };
+
+const EXPIRY_EVERY: Duration = Duration::from_secs(10);
 
 /// Watches the two files.
 pub(crate) struct CertificateWatch {
@@ -40,9 +44,11 @@ impl CertificateWatch {
     /// New connections get a new certificate. While the files are not valid, the last good one stays.
     pub(crate) async fn run(mut self) {
         loop {
+            let is_good = self.concern.get().is_some_and(|(status, _)| status == CheckStatus::Pass);
             tokio::select! {
                 _ = self.chain.next() => {}
                 key = self.key.next() => drop(Zeroizing::new(key)),
+                () = expiry(self.newest.subscribe()), if is_good => {}
             }
             self.take();
         }
@@ -54,8 +60,8 @@ impl CertificateWatch {
         match read {
             Ok(certificate) => {
                 self.metrics.process.certificate_ends(certificate.ends);
+                self.concern.set(Some(verdict(certificate.ends, utc_now())));
                 self.newest.send_replace(Some(certificate));
-                self.concern.set(Some((CheckStatus::Pass, "loaded from the configured files".to_owned())));
                 tracing::info!("loaded the TLS certificate");
             }
             Err(error) => {
@@ -76,5 +82,24 @@ impl CertificateWatch {
     fn read(&mut self) -> Result<Certificate, Box<dyn Error>> {
         let (chain, key) = (self.chain.read(), self.key.read().map(Zeroizing::new));
         Ok(Certificate::from_pem(&chain?, &key?)?)
+    }
+}
+
+/// Waits until the certificate in use has expired. It polls, because the clock may be set meanwhile.
+async fn expiry(newest: Newest) {
+    let ends = newest.borrow().as_ref().and_then(|certificate| certificate.ends);
+    while verdict(ends, utc_now()).0 == CheckStatus::Pass {
+        sleep(EXPIRY_EVERY).await;
+    }
+}
+
+/// An expired certificate is only a warning, because the member still signs, and `igra` still reaches it.
+fn verdict(ends: Option<u64>, now: UnixSeconds) -> (CheckStatus, String) {
+    match ends.filter(|ends| *ends < now.0) {
+        None => (CheckStatus::Pass, "loaded from the configured files".to_owned()),
+        Some(ends) => {
+            let ends = time(UnixSeconds(ends));
+            (CheckStatus::Warn, format!("expired at {ends}, so applications cannot connect: renew it"))
+        }
     }
 }

@@ -18,12 +18,12 @@ async fn a_group_pays_while_it_is_wrapped_and_while_vault_is_sealed() {
         let config = configure(&world, &vault, member);
         restart(&mut world, member).await;
         world.ready().await;
-        assert_eq!(vault_check(&world, member).await, "warn");
+        assert_eq!(check(&world, member, "vault").await["status"], "warn");
         wrap(&vault, &config).await;
         restart(&mut world, member).await;
         paid.push(world.pay(&format!("beside-{member}"), (member + 1) % 3).await);
         world.ready().await;
-        assert_eq!(vault_check(&world, member).await, "pass");
+        assert_eq!(check(&world, member, "vault").await["status"], "pass");
     }
 
     vault.seal().unwrap();
@@ -76,6 +76,20 @@ async fn a_refused_member_changes_nothing_and_starts_once_its_role_is_fixed() {
     let refusal = alpha.command(&["pin", &"07".repeat(32)]).await.unwrap_err().to_string();
     assert!(refusal.contains("igra owners set"), "{refusal}");
     assert_eq!(fs::read(&config.keys.signing_key_file).unwrap(), wrapped);
+
+    bind("another");
+    let warns = async || {
+        let login = check(&world, 0, "vault-login").await;
+        if login["message"].to_string().contains("Vault refused the login") {
+            Ok(())
+        } else {
+            Err(login.to_string())
+        }
+    };
+    world.eventually(warns).await;
+    assert!(alpha.api.is_ready().await);
+    assert!(alpha.api.metrics().await.unwrap().contains("igra_vault_failing 1"));
+    bind("alpha");
 
     let mut shown = fs::read_to_string(&alpha.log_file).unwrap();
     for setting in [
@@ -137,8 +151,7 @@ async fn waits(world: &World, cause: &str) {
     assert!(world.shell(&format!("curl -fsS http://{}/health/live", api.admin())).await.contains("alive"));
 }
 
-async fn vault_check(world: &World, member: usize) -> serde_json::Value {
+async fn check(world: &World, member: usize, name: &str) -> serde_json::Value {
     let health = world.fleet.signers[member].api.health().await.unwrap().body;
-    health["checks"].as_array().unwrap().iter().find(|check| check["name"] == "vault").unwrap()["status"]
-        .clone()
+    health["checks"].as_array().unwrap().iter().find(|check| check["name"] == name).unwrap().clone()
 }
