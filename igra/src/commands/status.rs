@@ -1,6 +1,7 @@
 //! `igra status`: shows a group as a person wants to see it.
 
 mod direct;
+mod member;
 mod reserve;
 
 use anyhow::Result;
@@ -23,6 +24,7 @@ use crate::{
 pub const EXAMPLES: &str = "Examples:
   igra status
   igra status treasury --namespace pay
+  igra status --member alpha
   igra status --output json | jq .funds
   igra status --url http://alpha:8080 --url http://beta:8080 --access anna
 
@@ -38,6 +40,9 @@ pub struct Status {
     /// The group, instead of --group
     #[arg(value_name = "GROUP", conflicts_with = "group")]
     name: Option<String>,
+    /// Show every health check of this member, and what it waits for
+    #[arg(long, value_name = "NAME", conflicts_with = "url")]
+    member: Option<String>,
     #[arg(long, value_enum, default_value_t)]
     output: Output,
     #[command(flatten)]
@@ -60,6 +65,9 @@ impl Status {
         self.target.group = self.name.or(self.target.group);
         if self.target.urls.are_given() {
             return direct::show(&self.target, self.output).await;
+        }
+        if let Some(member) = &self.member {
+            return member::show(&self.target.in_cluster().await?, member, self.output).await;
         }
         let (cluster, group) = self.target.cluster.group(self.target.group.as_deref()).await?;
         let inside =
@@ -150,9 +158,14 @@ fn print_group(cluster: &Cluster, group: &SignerGroup, status: &SignerGroupStatu
     let network = wallet::network(group.spec.network);
     println!("{name}: {threshold} on {network}, in namespace {}\n", cluster.namespace);
     let condition = |kind: ConditionType| kind.among(&status.conditions);
+    let troubles = troubles_beside_members(status);
+    let has_warnings = !troubles.is_empty() || status.members.iter().any(|member| member.message.is_some());
     match condition(ConditionType::Ready) {
         // The status learns of a halt some seconds later.
         Some(ready) if ready.status == "True" && is_halted => println!("state    a member is halted"),
+        Some(ready) if ready.status == "True" && has_warnings => {
+            println!("state    ready, but see the warnings below")
+        }
         Some(ready) if ready.status == "True" => println!("state    ready"),
         Some(ready) => println!("state    not ready: {}", ready.message),
         None => println!("state    the operator has not reconciled this group yet"),
@@ -160,7 +173,7 @@ fn print_group(cluster: &Cluster, group: &SignerGroup, status: &SignerGroupStatu
     if let Some(bad) = condition(ConditionType::Available).filter(|condition| condition.status == "False") {
         println!("         cannot pay: {}", bad.message);
     }
-    for trouble in troubles_beside_members(status) {
+    for trouble in troubles {
         println!("         {}", visible(&trouble));
     }
     if status.reserve.is_some() && group.spec.reserve.is_none() {

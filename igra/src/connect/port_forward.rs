@@ -20,6 +20,12 @@ impl PortForward {
         let pod = format!("{}-{member}-0", group.name_any());
         Self { pods: cluster.api(), pod, port: group.spec.api.port, open: None }
     }
+
+    /// Connects to another port than the API's.
+    pub fn on(mut self, port: u16) -> Self {
+        self.port = port;
+        self
+    }
 }
 
 impl Connect for PortForward {
