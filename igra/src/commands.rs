@@ -6,6 +6,7 @@ mod audit;
 mod backup;
 mod budget;
 mod cancel;
+mod check;
 mod completions;
 mod database;
 mod deposits;
@@ -35,7 +36,7 @@ use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 
 /// The commands as `igra --help` lists them.
 const TASKS: [(&str, &[&str]); 9] = [
-    ("Set up a group", &["init", "join", "policy", "owners", "keys"]),
+    ("Set up a group", &["init", "check", "join", "policy", "owners", "keys"]),
     ("Grant access to people and applications", &["access", "token", "keygen"]),
     ("Pay", &["pay", "approve", "cancel", "relay"]),
     ("Receive", &["deposits"]),
@@ -59,6 +60,9 @@ enum Command {
     /// Create a group: keys, key backups, Secrets, signers and a policy that allows no recipient yet.
     #[command(after_help = init::EXAMPLES)]
     Init(init::Init),
+    /// Check that a group, its manifests or its key backups are fit for production.
+    #[command(after_help = check::EXAMPLES)]
+    Check(check::Check),
     /// Create one member's keys, or import its kaspawallet key, and print its member entry for `init`.
     #[command(after_help = join::EXAMPLES)]
     Join(join::Join),
@@ -152,6 +156,7 @@ enum Command {
 pub async fn run() -> anyhow::Result<()> {
     match Cli::from_arg_matches(&with_tasks(Cli::command()).get_matches())?.command {
         Command::Init(command) => command.run().await,
+        Command::Check(command) => command.run().await,
         Command::Join(command) => command.run().await,
         Command::Restore(command) => command.run().await,
         Command::Backup(command) => command.run().await,

@@ -115,7 +115,7 @@ fn former_line(line: &Above, rules: &PolicyFile, old: &PolicyFile) -> Option<Str
 }
 
 /// A line that holds less than it seems to.
-fn idle_line(line: &Above, rules: &PolicyFile) -> Vec<String> {
+pub fn idle_line(line: &Above, rules: &PolicyFile) -> Vec<String> {
     let amount = line.amount.0;
     if rules.amount.max_sompi.is_some_and(|max| max <= amount) {
         return vec![format!(

@@ -1,0 +1,113 @@
+//! `igra check`: runs the production checklist against a group or its manifests, and changes nothing.
+
+mod item;
+mod key_backups;
+mod manifests;
+mod running;
+mod settings;
+
+use std::path::PathBuf;
+
+use anyhow::{Context, Result, ensure};
+use clap::Args;
+use igra_config::text::visible;
+use igra_crds::convert::group_of;
+use kube::ResourceExt;
+use serde_json::json;
+
+use self::{
+    item::{Id, Item, Status},
+    running::Running,
+    settings::Settings,
+};
+use crate::{
+    cluster::{ClusterFlags, GroupName},
+    keys::Passphrase,
+    terminal::Output,
+};
+
+pub const EXAMPLES: &str = "Examples:
+  igra check treasury
+  igra check treasury --keys /media/safe/treasury-alpha.yaml
+  igra check --dir production --accept plain-keys --output json
+
+The command fails if an item is unmet. For a running group, it also fails if an item could not be checked. Manifests
+cannot show every item, so with --dir an unknown item is no failure. docs/production-checklist.md lists what only a
+person can judge.";
+
+#[derive(Args, Debug)]
+pub struct Check {
+    #[command(flatten)]
+    group: GroupName,
+    /// Check the manifests in this directory instead of a running group. A Kustomization needs kubectl
+    #[arg(long, value_name = "DIR", conflicts_with_all = ["namespace", "context"])]
+    dir: Option<PathBuf>,
+    /// Also test this key backup, or the group's key backups in this directory; repeat for more
+    #[arg(long, value_name = "FILE|DIR")]
+    keys: Vec<PathBuf>,
+    #[command(flatten)]
+    passphrase: Passphrase,
+    /// Items whose risk you accept, so that they cause no failure
+    #[arg(long, value_enum, value_name = "ITEMS", value_delimiter = ',')]
+    accept: Vec<Id>,
+    #[command(flatten)]
+    target: ClusterFlags,
+    #[arg(long, value_enum, default_value_t)]
+    output: Output,
+}
+
+impl Check {
+    pub async fn run(self) -> Result<()> {
+        let (group, policy, running) = match &self.dir {
+            Some(folder) => {
+                let (group, policy) = manifests::read(folder, self.group.given())?;
+                (group, policy, None)
+            }
+            None => {
+                let (cluster, group) = self.target.group(self.group.given()).await?;
+                let name = &group.spec.policy_ref.name;
+                let policy = cluster.policies().get(name).await;
+                let policy = policy.with_context(|| format!("could not read the GroupPolicy {name}"))?;
+                let running = Running::read(&cluster, &group, &policy).await;
+                (group, policy, Some(running))
+            }
+        };
+        let name = group.name_any();
+        let wallet = group_of(&group.spec).with_context(|| format!("the SignerGroup {name} is not valid"))?;
+        let settings = Settings { name: &name, group: &group.spec, wallet: &wallet, policy: &policy.spec };
+        let mut items = settings.items();
+        items.extend(running::items(&settings, running.as_ref()));
+        for place in &self.keys {
+            items.extend(key_backups::items(&settings, place, &self.passphrase));
+        }
+        for item in items.iter_mut().filter(|it| it.status != Status::Met && self.accept.contains(&it.id)) {
+            item.status = Status::Accepted;
+        }
+        let fails = |item: &&Item| {
+            item.status == Status::Unmet || item.status == Status::Unknown && running.is_some()
+        };
+        let failed = items.iter().filter(fails).count();
+        match self.output {
+            Output::Json => println!("{}", json!({"group": name, "passed": failed == 0, "items": items})),
+            Output::Text => self.print(&items),
+        }
+        ensure!(
+            failed == 0,
+            "{name} is not ready for production: it fails {failed} of {} items",
+            items.len()
+        );
+        Ok(())
+    }
+
+    fn print(&self, items: &[Item]) {
+        for Item { id, status, message, fix } in items {
+            println!("{:<9} {:<15} {}", status.to_string(), id.to_string(), visible(message));
+            if let Some(fix) = fix.as_ref().filter(|_| *status != Status::Accepted) {
+                println!("{:>25} {}", "fix:", visible(fix));
+            }
+        }
+        if self.keys.is_empty() {
+            println!("\nTo test your key backups too, add --keys FILE.");
+        }
+    }
+}

@@ -1,0 +1,80 @@
+//! One line of the checklist, and its result.
+
+use std::fmt;
+
+use clap::ValueEnum;
+use serde::Serialize;
+
+#[derive(Debug, Serialize)]
+pub struct Item {
+    pub id: Id,
+    pub status: Status,
+    /// What was found.
+    pub message: String,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub fix: Option<String>,
+}
+
+/// Scripts pass these names to `--accept`, so they must not change.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, ValueEnum)]
+#[serde(rename_all = "kebab-case")]
+pub enum Id {
+    GroupSize,
+    Depths,
+    SharedNodes,
+    Policy,
+    Owners,
+    Timelock,
+    Administrators,
+    Guardians,
+    SpendingLimit,
+    Approvers,
+    LargePayments,
+    Tokens,
+    Tls,
+    NetworkPolicy,
+    Consolidation,
+    RefillJob,
+    Health,
+    PinnedKeys,
+    PlainKeys,
+    Image,
+    Backups,
+    KeyBackup,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Status {
+    Met,
+    Unmet,
+    Unknown,
+    /// It is unmet or unknown, and `--accept` names it.
+    Accepted,
+}
+
+impl Id {
+    pub fn met(self, message: impl Into<String>) -> Item {
+        Item { id: self, status: Status::Met, message: message.into(), fix: None }
+    }
+
+    pub fn unmet(self, message: impl Into<String>, fix: impl Into<String>) -> Item {
+        Item { id: self, status: Status::Unmet, message: message.into(), fix: Some(fix.into()) }
+    }
+
+    pub fn unknown(self, message: impl Into<String>) -> Item {
+        Item { id: self, status: Status::Unknown, message: message.into(), fix: None }
+    }
+}
+
+impl fmt::Display for Id {
+    fn fmt(&self, out: &mut fmt::Formatter) -> fmt::Result {
+        self.serialize(out)
+    }
+}
+
+impl fmt::Display for Status {
+    fn fmt(&self, out: &mut fmt::Formatter) -> fmt::Result {
+        self.serialize(out)
+    }
+}

@@ -1,0 +1,79 @@
+//! Tests that copies of key backups could recover the group as it is now. The keys stay in this process.
+
+use std::path::{Path, PathBuf};
+
+use igra_keys::{Backup, PublicWallet};
+
+use super::{
+    item::{Id, Item},
+    settings::Settings,
+};
+use crate::{
+    keys::{Passphrase, member, secret_name},
+    terminal::in_words,
+};
+
+const NEWEST: &str = "replace this copy with the newest one";
+
+/// One item for each key backup in this file or directory.
+pub fn items(settings: &Settings<'_>, place: &Path, passphrase: &Passphrase) -> Vec<Item> {
+    let files = if place.is_dir() { files_in(settings, place) } else { vec![place.to_owned()] };
+    if files.is_empty() {
+        let message = format!("{} has no file {}-MEMBER.yaml", place.display(), settings.name);
+        return vec![Id::KeyBackup.unmet(message, "pass the key backup's file with --keys")];
+    }
+    let item = |file: &PathBuf| match test(settings, file, passphrase) {
+        Ok(member) => {
+            Id::KeyBackup.met(format!("{} is a complete and current copy for {member}", file.display()))
+        }
+        Err((message, fix)) => Id::KeyBackup.unmet(format!("{}: {message}", file.display()), fix),
+    };
+    files.iter().map(item).collect()
+}
+
+fn files_in(settings: &Settings<'_>, folder: &Path) -> Vec<PathBuf> {
+    let names = settings.group.members.iter().map(|member| secret_name(settings.name, &member.name));
+    names.map(|name| folder.join(format!("{name}.yaml"))).filter(|file| file.exists()).collect()
+}
+
+/// Returns the member's name, or what is wrong and the fix.
+fn test(
+    settings: &Settings<'_>,
+    file: &Path,
+    passphrase: &Passphrase,
+) -> Result<String, (String, &'static str)> {
+    let fail = |message: &str, fix| Err((message.to_owned(), fix));
+    let backup = Backup::read(file).map_err(|error| (in_words(&error.into()), "use another copy"))?;
+    let member = settings.group.members.iter().find(|it| {
+        (&it.name, &it.public_key, &it.transport_id)
+            == (&backup.member, &backup.public_key, &backup.transport_id)
+    });
+    let Some(member) = member.filter(|_| backup.network == settings.wallet.network()) else {
+        return fail("it has the keys of no member of this group", "find the key backup of this group");
+    };
+    let secrets = member::open(&backup, passphrase)
+        .map_err(|error| (in_words(&error), "use the right passphrase, or another copy"))?;
+    if !backup.is_encrypted() {
+        return fail("it is not encrypted", "use such a key backup only for tests");
+    }
+    if !backup.wallet.as_ref().is_some_and(|wallet| describes(wallet, settings)) {
+        return fail(
+            "it lacks the public keys of all members, without which it cannot recover the funds",
+            "run the group's `igra init` command with this key backup, which completes it",
+        );
+    }
+    if secrets.signing().owners() != settings.signed().map(|signed| signed.binding().owners) {
+        return fail("its key is not pinned to the policy's owners, so it can bypass them", NEWEST);
+    }
+    if member.local.as_ref().is_some_and(|local| local.vault.is_some()) && !backup.wrapped {
+        return fail("it predates `igra keys wrap`, so a restore may store the keys unwrapped", NEWEST);
+    }
+    Ok(backup.member)
+}
+
+fn describes(wallet: &PublicWallet, settings: &Settings<'_>) -> bool {
+    let (members, address) = (&settings.group.members, settings.wallet.wallet().address().to_string());
+    (wallet.address == address && wallet.threshold == settings.group.threshold)
+        && wallet.members.len() == members.len()
+        && members.iter().all(|member| wallet.members.iter().any(|it| it.public_key == member.public_key))
+}

@@ -1,0 +1,242 @@
+//! Tests `igra check` with manifests and key backups. Each case spoils one thing of a group that passes.
+
+use std::{fs, process::Command};
+
+use igra_config::{Binding, Owners, SharedSettings, SignedPolicy};
+use igra_crds::{
+    SignerGroup,
+    convert::{group_of, rules_of},
+};
+use igra_group::{Digest, Network};
+use igra_keys::{ApproverKey, Backup, Entry, MemberSecrets, PublicWallet, Secret};
+use serde_json::{Value, from_value, json};
+use tempfile::TempDir;
+
+const MEMBERS: [&str; 4] = ["alpha", "beta", "gamma", "delta"];
+const PASSPHRASE: &str = "a long passphrase";
+
+#[test]
+fn a_group_for_production_passes_and_what_only_a_cluster_shows_is_unknown() {
+    let site = Site::new();
+
+    let (passed, report) = site.check("");
+
+    assert!(passed, "{report:#}");
+    assert_eq!(with_status(&report, "unknown"), ["health", "pinned-keys", "plain-keys", "image"]);
+}
+
+#[test]
+fn each_setting_that_is_unfit_for_production_fails_its_item() {
+    let node = |url: &str| json!({"endpoints": ["grpc://own:1", url]});
+    let everyone = json!([{"namespaceSelector": {"matchLabels": {}}}]);
+    for (pointer, value, item) in [
+        ("/group/threshold", json!(1), "group-size"),
+        ("/group/threshold", json!(4), "group-size"),
+        ("/group/members/1/local/kaspaNode", node("grpc://alpha.kaspa:16110"), "shared-nodes"),
+        (
+            "/group/members/1/local/kaspaNode",
+            node("grpc://Alpha.kaspa.svc.cluster.local:16110"),
+            "shared-nodes",
+        ),
+        ("/group/members/2/local/vault", Value::Null, "plain-keys"),
+        ("/group/api/tlsSecretRef", Value::Null, "tls"),
+        ("/group/api/tokensSecretRef", Value::Null, "tokens"),
+        ("/group/networkPolicy/apiFrom", Value::Null, "network-policy"),
+        ("/group/networkPolicy/metricsFrom", everyone, "network-policy"),
+        ("/group/networkPolicy/enabled", json!(false), "network-policy"),
+        ("/group/image", json!("registry.example/signer:0.3.0"), "image"),
+        ("/group/backup", Value::Null, "backups"),
+        ("/group/backup", json!({"to": "s3://backups", "every": "24h"}), "backups"),
+        ("/group/depths", json!({"coin": 10, "deposit": 20, "settled": 20, "final": 36_000}), "depths"),
+        ("/policy/above/0/approvals", json!(1), "large-payments"),
+        ("/group/forwarder", json!({"accounts": 10}), "consolidation"),
+        ("/policy/guardians", json!([]), "guardians"),
+        ("/policy/administrators", json!([]), "administrators"),
+        ("/policy/above", json!([]), "large-payments"),
+        ("/policy/volumes/0/scope", json!("destination"), "spending-limit"),
+        ("/policy/sources/0/api", json!({"trustIngress": true}), "approvers"),
+        ("/owners/threshold", json!(1), "owners"),
+        ("/owners/delay", Value::Null, "timelock"),
+    ] {
+        let mut site = Site::new();
+        *site.settings.pointer_mut(pointer).unwrap() = value;
+
+        let (passed, report) = site.check("");
+
+        assert_eq!((passed, with_status(&report, "unmet")), (false, vec![item]), "{pointer}: {report:#}");
+        assert!(site.check(&format!("--accept {item}")).0, "{pointer}");
+    }
+}
+
+#[test]
+fn a_policy_without_the_owners_signatures_fails() {
+    let site = Site::new();
+    site.write();
+    let mut policy = site.policy();
+    policy["spec"]["volumes"][0]["limit"] = "9999".into();
+    site.put("policy.yaml", &policy);
+    assert_eq!(with_status(&site.run("").1, "unmet"), ["policy"]);
+
+    policy["spec"]["signed"] = Value::Null;
+    site.put("policy.yaml", &policy);
+
+    assert_eq!(with_status(&site.run("").1, "unmet"), ["owners", "timelock", "pinned-keys"]);
+}
+
+#[test]
+fn a_key_backup_must_open_and_be_complete_and_current() {
+    let site = Site::new();
+    fs::write(site.folder.path().join("passphrase"), PASSPHRASE).unwrap();
+    let (owners, own) = (site.owners().hash(), &site.secrets[0]);
+    let message = |secrets: &MemberSecrets, pin: Option<Digest>, passphrase, change: fn(&mut Backup)| {
+        let secret = |secret: &Secret| Secret::parse(secret.text().as_bytes()).unwrap();
+        let secrets = MemberSecrets::new(secret(secrets.signing()), secret(secrets.transport()));
+        let secrets = pin.into_iter().fold(secrets, MemberSecrets::pinned);
+        let mut backup = Backup::new("till", "alpha", Network::Simnet, &secrets, passphrase).unwrap();
+        (backup.wallet, backup.wrapped) = (Some(site.wallet()), true);
+        change(&mut backup);
+        let keys = tempfile::tempdir().unwrap();
+        backup.write_new(&keys.path().join("till-alpha.yaml")).unwrap();
+        let (passed, report) =
+            site.check(&format!("--keys {} --passphrase-file passphrase", keys.path().display()));
+        format!("{passed} {}", report["items"].as_array().unwrap().last().unwrap()["message"])
+    };
+    let (stranger, right) = (MemberSecrets::generate(Network::Simnet), Some(PASSPHRASE));
+
+    assert!(message(own, Some(owners), right, |_| {}).starts_with("true"));
+    for (said, expected) in [
+        (message(&stranger, Some(owners), None, |_| {}), "no member of this group"),
+        (message(own, Some(owners), Some("another passphrase"), |_| {}), "passphrase is wrong"),
+        (message(own, Some(owners), None, |_| {}), "not encrypted"),
+        (message(own, Some(owners), right, |it| it.wallet = None), "lacks the public keys"),
+        (message(own, None, right, |_| {}), "not pinned"),
+        (message(own, Some(owners), right, |it| it.wrapped = false), "predates"),
+    ] {
+        assert!(said.starts_with("false") && said.contains(expected), "{said}");
+    }
+    assert_eq!(with_status(&site.check("--keys . --keys absent").1, "unmet"), ["key-backup"; 2]);
+}
+
+/// The settings of a group, and a directory for its manifests.
+struct Site {
+    folder: TempDir,
+    secrets: [MemberSecrets; 4],
+    people: [ApproverKey; 2],
+    settings: Value,
+}
+
+impl Site {
+    fn new() -> Self {
+        let secrets = MEMBERS.map(|_| MemberSecrets::generate(Network::Simnet));
+        let people = ["anna", "bo"].map(|name| {
+            ApproverKey::from_secret(
+                igra_config::ApproverScheme::Schnorr,
+                &Secret::generate(Network::Simnet),
+                name,
+            )
+            .unwrap()
+        });
+        let keys = ["anna", "bo"].iter().zip(&people);
+        let keys = Vec::from_iter(
+            keys.map(|(name, key)| json!({"name": name, "scheme": "schnorr", "publicKey": key.public_key()})),
+        );
+        let members = Vec::from_iter(MEMBERS.iter().zip(&secrets).map(|(name, secrets)| {
+            let local = json!({
+                "keySecretRef": {"name": name},
+                "kaspaNode": {"endpoints": [format!("grpc://{name}.kaspa:16110")]},
+                "vault": {"address": "https://vault", "ca": "PEM", "role": name, "key": name},
+            });
+            let (key, id) = (secrets.public_key().unwrap().to_string(), secrets.transport_id().to_string());
+            json!({"name": name, "publicKey": key, "transportId": id, "local": local})
+        }));
+        let clients = json!([{"namespaceSelector": {"matchLabels": {"team": "pay"}}}]);
+        let settings = json!({
+            "group": {
+                "network": "simnet", "threshold": 3, "members": members, "policyRef": {"name": "till"},
+                "api": {"tokensSecretRef": {"name": "tokens"}, "tlsSecretRef": {"name": "tls"}},
+                "networkPolicy": {"enabled": true, "apiFrom": clients, "metricsFrom": clients},
+                "backup": {"to": "s3://backups/igra"}, "forwarder": null, "image": null, "depths": null,
+            },
+            "policy": {
+                "volumes": [{"name": "day", "window": {"utcDay": true}, "limit": "1000", "scope": "group"}],
+                "approvers": keys, "guardians": ["bo"], "administrators": ["bo"],
+                "sources": [{"name": "desk", "api": {"approvers": ["anna"], "approvals": 1}}],
+                "above": [{"amount": "50", "approvals": 2, "approvers": ["anna", "bo"]}],
+            },
+            "owners": {"threshold": 2, "delay": "24h", "keys": keys},
+        });
+        Self { folder: tempfile::tempdir().unwrap(), secrets, people, settings }
+    }
+
+    fn check(&self, flags: &str) -> (bool, Value) {
+        self.write();
+        self.run(flags)
+    }
+
+    fn run(&self, flags: &str) -> (bool, Value) {
+        let mut igra = Command::new(env!("CARGO_BIN_EXE_igra"));
+        igra.args("check --dir . --output json".split(' ')).args(flags.split_whitespace());
+        let done = igra.env_clear().current_dir(&self.folder).output().unwrap();
+        let report = serde_json::from_slice(&done.stdout);
+        (
+            done.status.success(),
+            report.unwrap_or_else(|_| panic!("{}", String::from_utf8_lossy(&done.stderr))),
+        )
+    }
+
+    fn write(&self) {
+        self.put("group.yaml", &json!(self.group()));
+        self.put("policy.yaml", &self.policy());
+    }
+
+    fn put(&self, name: &str, resource: &Value) {
+        fs::write(self.folder.path().join(name), serde_yaml::to_string(resource).unwrap()).unwrap();
+    }
+
+    fn group(&self) -> SignerGroup {
+        SignerGroup::new("till", from_value(self.settings["group"].clone()).unwrap())
+    }
+
+    fn owners(&self) -> Owners {
+        from_value(self.settings["owners"].clone()).unwrap()
+    }
+
+    fn policy(&self) -> Value {
+        let (mut spec, group) = (self.settings["policy"].clone(), self.group().spec);
+        let wallet = group_of(&group).unwrap();
+        let nodes = igra_crds::convert::local_nodes(&group);
+        let binding = Binding {
+            group: wallet.id(),
+            settings: SharedSettings::of(&wallet),
+            owners: self.owners().hash(),
+            serial: 1,
+            nodes: nodes.map(|(key, nodes)| (key.to_owned(), nodes.iter().cloned().collect())).collect(),
+        };
+        let mut signed =
+            SignedPolicy::new(binding, &rules_of(&from_value(spec.clone()).unwrap()).unwrap(), self.owners());
+        for (name, key) in ["anna", "bo"].into_iter().zip(&self.people) {
+            signed.add(name, &key.sign(&signed.hash().0)).unwrap();
+        }
+        spec["signed"] = signed.to_yaml().into();
+        json!({"apiVersion": "igra.dev/v1alpha1", "kind": "GroupPolicy", "metadata": {"name": "till"}, "spec": spec})
+    }
+
+    fn wallet(&self) -> PublicWallet {
+        let spec = self.group().spec;
+        let entry = |member: &igra_crds::MemberSpec| Entry {
+            name: member.name.clone(),
+            network: Network::Simnet,
+            public_key: member.public_key.clone(),
+            transport_id: member.transport_id.clone(),
+            addresses: Vec::new(),
+            kaspawallet: None,
+        };
+        let address = group_of(&spec).unwrap().wallet().address().to_string();
+        PublicWallet { address, threshold: spec.threshold, members: spec.members.iter().map(entry).collect() }
+    }
+}
+
+fn with_status<'a>(report: &'a Value, status: &str) -> Vec<&'a str> {
+    let items = report["items"].as_array().unwrap().iter().filter(|item| item["status"] == status);
+    items.map(|item| item["id"].as_str().unwrap()).collect()
+}
