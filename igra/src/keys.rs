@@ -3,6 +3,7 @@
 pub mod card;
 pub mod credentials;
 pub mod entries;
+pub mod key_files;
 pub mod member;
 pub mod passphrase;
 pub mod personal;

@@ -24,7 +24,7 @@ use crate::{
     cluster::{Cluster, Mark, Suspension},
     connect::PodExec,
     keys::{
-        Passphrase, Wrapping,
+        Passphrase, Wrapping, key_files,
         member::{self, Found},
         secret_name,
         vault::{self, Names},
@@ -46,6 +46,8 @@ pub struct Replacement<'a> {
     cluster: &'a Cluster,
     group: &'a SignerGroup,
     file: PathBuf,
+    /// The directory from which the keys came, until `file` is written.
+    key_files: Option<PathBuf>,
     backup: Backup,
     pin_in_backup: Option<Digest>,
     secrets: MemberSecrets,
@@ -105,16 +107,26 @@ impl<'a> Replacement<'a> {
             "the keySecretRef of {name} must name the Secret {secret}"
         );
         let file = folder.join(format!("{secret}.yaml"));
-        let backup = Backup::read(&file).context(
-            "specify the directory of the key backups with --backup, or only your own member with --member. \
-             Keys from `igra-signer keygen` have no key backup, and must be pinned or wrapped by hand",
-        )?;
+        let key_files = if file.exists() { None } else { key_files::read(folder, name)? };
+        let backup = match &key_files {
+            Some(secrets) => key_files::backup(group, name, secrets, passphrase)?,
+            None => Backup::read(&file).with_context(|| {
+                format!(
+                    "specify with --backup the directory that has the key backups, or the key files of \
+                     `igra-signer keygen` in a subdirectory {name}. For your own member alone, add --member"
+                )
+            })?,
+        };
+        let key_files = key_files.map(|_| folder.join(name));
         ensure!(
             (&backup.public_key, &backup.transport_id) == (&member.public_key, &member.transport_id),
             "the keys in {} are not the keys of the member {name}",
-            file.display()
+            key_files.as_ref().unwrap_or(&file).display()
         );
-        let found = member::find(cluster, &secret).await?;
+        let found = match member::find(cluster, &secret).await? {
+            Some(Found { public_key: None, .. }) => Some(key_files::inspect(cluster, local, &backup).await?),
+            found => found,
+        };
         ensure!(
             found.as_ref().is_none_or(|found| found.public_key.as_ref() == Some(&backup.public_key)),
             "igra did not create the Secret {secret} from this key backup, and will not replace it"
@@ -137,6 +149,7 @@ impl<'a> Replacement<'a> {
             cluster,
             group,
             file,
+            key_files,
             backup,
             pin_in_backup,
             secrets,
@@ -231,6 +244,15 @@ impl<'a> Replacement<'a> {
     }
 
     fn update_backup(&mut self, passphrase: &Passphrase, progress: &Progress) -> Result<()> {
+        if let Some(folder) = self.key_files.take() {
+            self.backup.write_new(&self.file)?;
+            progress.warn(format!(
+                "the new key backup {} replaces the key files in {}. Store it offline, and then delete \
+                 every copy of those files",
+                self.file.display(),
+                folder.display()
+            ));
+        }
         if self.pin() != self.pin_in_backup {
             let passphrase = passphrase.for_existing(&self.backup)?;
             let passphrase = passphrase.as_deref().map(String::as_str);

@@ -52,7 +52,7 @@ pub struct Set {
     /// Pin only this member, if others hold the other key backups; repeat for more [default: all in this cluster]
     #[arg(long, value_name = "NAME")]
     member: Vec<String>,
-    /// The directory that contains the key backups
+    /// The directory with the key backups, or with a subdirectory from `igra-signer keygen` for each member
     #[arg(long, value_name = "DIR", default_value = "keys")]
     backup: PathBuf,
     #[command(flatten)]

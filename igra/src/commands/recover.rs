@@ -57,7 +57,7 @@ pub struct Recover {
     /// The name of the backup to recover from [default: the newest]
     #[arg(long, value_name = "NAME")]
     at: Option<String>,
-    /// The directory with the key backups
+    /// The directory with the key backups, or with a subdirectory from `igra-signer keygen` for each member
     #[arg(long, value_name = "DIR", default_value = "keys")]
     keys: PathBuf,
     /// Your own SignerGroup manifest, instead of --keys if the members' Secrets are in the cluster. It only determines

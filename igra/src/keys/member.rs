@@ -204,11 +204,7 @@ impl KeyPlaces<'_> {
     }
 
     fn make(&self, member: &str, file: &Path) -> Result<(Backup, MemberSecrets)> {
-        let passphrase = self.passphrase.for_new()?;
-        ensure!(
-            passphrase.is_some() || self.network != Network::Mainnet,
-            "keys for mainnet need a passphrase: remove --no-passphrase"
-        );
+        let passphrase = self.passphrase.for_new(self.network)?;
         let (secrets, seat) = self.existing.secrets(self.network)?;
         let secrets = self.owners.into_iter().fold(secrets, MemberSecrets::pinned);
         let passphrase = passphrase.as_ref().map(|text| text.as_str());

@@ -4,6 +4,7 @@ use std::{cell::RefCell, fs, io::IsTerminal, path::PathBuf};
 
 use anyhow::{Context, Result, ensure};
 use clap::Args;
+use igra_group::Network;
 use igra_keys::Backup;
 use zeroize::Zeroizing;
 
@@ -27,8 +28,12 @@ pub struct Passphrase {
 
 impl Passphrase {
     /// The passphrase for a new backup, or `None` if it is not to be encrypted.
-    pub fn for_new(&self) -> Result<Option<Zeroizing<String>>> {
+    pub fn for_new(&self, network: Network) -> Result<Option<Zeroizing<String>>> {
         if self.no_passphrase {
+            ensure!(
+                network != Network::Mainnet,
+                "keys for mainnet need a passphrase: remove --no-passphrase"
+            );
             return Ok(None);
         }
         self.get_new("New passphrase for the key backups: ").map(Some)

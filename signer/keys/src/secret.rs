@@ -106,8 +106,12 @@ impl Secret {
         file: &Path,
         password: Option<&str>,
     ) -> Result<Self, KeyError> {
-        let text = source.text(file)?;
-        let (text, file) = (text.as_slice(), || file.to_owned());
+        Self::from_content(&source.text(file)?, file, password)
+    }
+
+    /// The same for the content of a file. `file` only names it in errors.
+    pub fn from_content(text: &[u8], file: &Path, password: Option<&str>) -> Result<Self, KeyError> {
+        let file = || file.to_owned();
         if is_wrapped(text) {
             return Err(KeyError::Wrapped(file()));
         }

@@ -7,6 +7,7 @@ use serde_json::{Value, json};
 
 use crate::{
     fleet::{self, MEMBERS, PublicMember, Wish},
+    owners::{commands, name_owners},
     recipient,
     s3::strict::{LOCKED_BUCKET, StrictS3},
     shell::Shell,
@@ -33,9 +34,7 @@ pub async fn comes_back_from_a_locked_bucket(stage: &Stage) -> Result<String> {
     stage.with_more_blocks(before).await?;
     shell.lose_namespace().await?;
 
-    create_secrets(shell).await?;
-    let recover =
-        format!("igra recover plain --from s3://{LOCKED_BUCKET}/igra --config all.yaml --yes --timeout 5m");
+    let recover = format!("igra recover plain --from s3://{LOCKED_BUCKET}/igra --keys . --yes --timeout 5m");
     let stop = shell
         .run(&format!(
             "{WITH_S3}; {recover} > recover.log 2>&1 &
@@ -55,9 +54,27 @@ pub async fn comes_back_from_a_locked_bucket(stage: &Stage) -> Result<String> {
     let told = stage.with_more_blocks(shell.run(&after)).await?;
     ensure!(told.contains("first was paid earlier"), "{told}");
     shell.has_coins(shop, 2).await?;
+    stage.with_more_blocks(gets_owners(shell, &pay("third"))).await?;
+    shell.has_coins(shop, 3).await?;
     shell.lose_namespace().await?;
-    Ok("backed up over a private CA and without bulk deletes; a repeated freeze ended both commands"
-        .to_owned())
+    Ok("backed up over a private CA and without bulk deletes; recovered and pinned from key files".to_owned())
+}
+
+/// The first member has a Secret that a person made, and the others have those of the recovery.
+async fn gets_owners(shell: &Shell<'_>, pay: &str) -> Result<String> {
+    let set = "igra owners set policy.yaml --group plain --backup . --no-passphrase --yes";
+    name_owners(shell, None).await?;
+    shell.run(&commands(shell, "2. Sign the current policy")?).await?;
+    let put_secret = async |files: &str| {
+        shell.stage.kubectl.remove_keys(GROUP, "plain-alpha").await?;
+        shell.run(&format!("kubectl create secret generic plain-alpha -n plain --from-file {files}")).await
+    };
+    put_secret("beta").await?;
+    shell.refused(set, "it has other keys than alpha").await?;
+    put_secret("alpha").await?;
+    shell.run(&format!("{set}; rm -r alpha beta gamma; {set}")).await?;
+    shell.fleet().await?.condition("OwnersRequired", "True", 60).await?;
+    shell.run(pay).await
 }
 
 /// Writes the policy and the group into `all.yaml`, as `kustomize build` would, and applies it.

@@ -52,7 +52,7 @@ struct Members {
     /// The members' names [default: all in this cluster]
     #[arg(long, value_name = "NAMES", value_delimiter = ',')]
     member: Vec<String>,
-    /// The directory that contains the key backups
+    /// The directory with the key backups, or with a subdirectory from `igra-signer keygen` for each member
     #[arg(long, value_name = "DIR", default_value = "keys")]
     backup: PathBuf,
     #[command(flatten)]

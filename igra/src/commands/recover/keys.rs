@@ -8,14 +8,14 @@ use std::{
 use anyhow::{Context, Result, ensure};
 use igra_config::VaultSettings;
 use igra_crds::SignerGroup;
-use igra_group::{Digest, Group, TransportId};
+use igra_group::{Digest, Group, Network, TransportId};
 use igra_keys::Backup;
 use k8s_openapi::api::core::v1::Secret;
 use kube::ResourceExt;
 
 use crate::{
     cluster::Cluster,
-    keys::{Passphrase, Wrapping, member, vault::Names},
+    keys::{Passphrase, Wrapping, key_files, member, vault::Names},
     policy::group_file,
 };
 
@@ -54,7 +54,7 @@ impl KeyBackups {
              your SignerGroup manifest with --config instead";
         let files =
             folder.read_dir().with_context(|| format!("could not read {}: {advice}", folder.display()))?;
-        let mut backups = Vec::new();
+        let mut backups = Vec::<Backup>::new();
         for file in files {
             let (file, prefix) = (file?.path(), format!("{group}-"));
             let member =
@@ -68,7 +68,19 @@ impl KeyBackups {
                 backup => backups.push(backup?),
             }
         }
-        ensure!(!backups.is_empty(), "{} has no file {group}-MEMBER.yaml: {advice}", folder.display());
+        for name in folder.read_dir()?.flatten().filter_map(|entry| entry.file_name().into_string().ok()) {
+            if member::member_name(&name).is_err() || backups.iter().any(|it| it.member == name) {
+                continue;
+            }
+            let Some(secrets) = key_files::read(folder, &name)? else { continue };
+            // This backup is never written, and the recovery takes the network from the SignerGroup.
+            backups.push(Backup::new(group, &name, Network::Mainnet, &secrets, None)?);
+        }
+        ensure!(
+            !backups.is_empty(),
+            "{} has no file {group}-MEMBER.yaml or MEMBER/signing.key: {advice}",
+            folder.display()
+        );
         Ok(Self { folder: folder.to_owned(), backups, described: None })
     }
 
@@ -182,6 +194,20 @@ mod tests {
         fs::write(folder.path().join("backup.json"), "{}").unwrap();
 
         assert!(KeyBackups::described_by(&file).err().unwrap().to_string().contains("part of a backup"));
+    }
+
+    #[test]
+    fn key_files_stand_in_for_a_member_that_has_no_key_backup() {
+        let folder = tempfile::tempdir().unwrap();
+        let [alpha, stale, beta] = [(); 3].map(|()| igra_keys::MemberSecrets::generate(Network::Simnet));
+        let backup = Backup::new("till", "alpha", Network::Simnet, &alpha, None).unwrap();
+        backup.write_new(&folder.path().join("till-alpha.yaml")).unwrap();
+        stale.write_new(&folder.path().join("alpha")).unwrap();
+        beta.write_new(&folder.path().join("beta")).unwrap();
+
+        let found = KeyBackups::find(folder.path(), "till").unwrap();
+
+        assert_eq!(found.members(), [alpha.transport_id(), beta.transport_id()]);
     }
 
     #[test]
