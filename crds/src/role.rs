@@ -9,6 +9,24 @@ use crate::{CompanionSpec, ConditionType, SignerGroupSpec};
 pub const VARIABLES_DIR: &str = "/etc/igra/variables";
 /// In the refill job's pod, its key.
 pub const REFILL_DIR: &str = "/etc/igra/refill";
+/// The default of `backup.every`.
+pub const BACKUP_EVERY: &str = "1h";
+/// The default of `backup.keep`.
+pub const BACKUPS_KEPT: u32 = 48;
+/// The keys of its Secret that a companion uses for S3.
+pub const S3_SECRET_KEYS: [&str; 11] = [
+    "AWS_ACCESS_KEY_ID",
+    "AWS_SECRET_ACCESS_KEY",
+    "AWS_SESSION_TOKEN",
+    "AWS_REGION",
+    "AWS_ENDPOINT_URL",
+    "AWS_ENDPOINT_URL_STS",
+    "AWS_CHECKSUM_ALGORITHM",
+    "AWS_SERVER_SIDE_ENCRYPTION",
+    "AWS_SSE_KMS_KEY_ID",
+    "AWS_SSE_BUCKET_KEY_ENABLED",
+    "AWS_VIRTUAL_HOSTED_STYLE_REQUEST",
+];
 
 /// Its text is the field in the SignerGroup, and the value of the label `igra.dev/companion`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Display, EnumString, VariantArray)]

@@ -36,7 +36,7 @@ rules:
   verbs: [get, list, watch, create, patch]
 - apiGroups: [""]
   resources: [secrets]
-  verbs: [get, create, patch, delete]
+  verbs: [get, create, update, patch, delete]
 - apiGroups: [""]
   resources: [pods]
   verbs: [get, list]

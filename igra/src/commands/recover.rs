@@ -20,6 +20,7 @@ use igra_core::InterventionKind;
 use igra_crds::{
     SignerGroup,
     convert::{group_of, local_nodes},
+    role::Role,
 };
 use igra_group::Digest;
 use serde_json::{Value, json};
@@ -29,13 +30,13 @@ use crate::{
     backup::{Hold, Place},
     cluster::{Cluster, ClusterFlags, GroupName, Mark},
     connect::PodExec,
-    keys::{Passphrase, Wrapping},
+    keys::{Passphrase, Wrapping, companion::Given},
     policy::confirmation::QUESTION,
     terminal::{Output, Progress, confirm, now},
 };
 
 pub const EXAMPLES: &str = "Examples:
-  igra recover treasury --from s3://BUCKET/igra --keys /media/safe/keys
+  igra recover treasury --from s3://BUCKET/igra --keys /media/safe/keys --bucket-env s3.env
   igra recover treasury --from backups --patch '{\"kaspaNode\": {\"endpoints\": [\"grpc://kaspad:16110\"]}}'
 
 Install the operator first, and make sure that the old members are not running anywhere. The command verifies the
@@ -54,6 +55,9 @@ pub struct Recover {
     /// The backup location, as passed to `igra backup --to`
     #[arg(long, value_name = "DIR|s3://BUCKET/PREFIX")]
     from: String,
+    /// A file with the AWS_ variables for the group's next backups, if the Secret that had them is lost
+    #[arg(long, value_name = "FILE")]
+    bucket_env: Option<PathBuf>,
     /// The name of the backup to recover from [default: the newest]
     #[arg(long, value_name = "NAME")]
     at: Option<String>,
@@ -99,6 +103,7 @@ impl Recover {
             .config
             .as_deref()
             .map_or_else(|| KeyBackups::find(&self.keys, &name), KeyBackups::described_by)?;
+        let for_backup = Given::variables(Role::Backup, self.bucket_env.as_deref())?;
         let place = Place::open(&self.from, &name)?;
         progress.doing(format!("reading the backup from {place}"));
         let chosen = plan::choose(&place, self.at.as_deref(), &keys).await?;
@@ -163,6 +168,7 @@ impl Recover {
         recovery.lift_halts(&members, self.yes).await?;
         let has_moved = has_moved?;
         let is_frozen = !has_moved && !about.before_move && recovery.wait(&members).await?;
+        let steps = needs::provide_companions(&cluster, &plan.group, for_backup, self.yes).await?;
         let members = Vec::from_iter(members.iter().map(|it| &it.member));
         match self.output {
             Output::Json => println!(
@@ -189,7 +195,7 @@ Next:
                 if spec.backup.is_none() {
                     println!("- Schedule backups again: see igra backup --help.");
                 }
-                for step in needs::of_companions(&cluster, &plan.group, has_new_tokens).await? {
+                for step in steps {
                     println!("- {step}");
                 }
                 if is_frozen {

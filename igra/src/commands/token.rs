@@ -1,5 +1,7 @@
 //! `igra token`: lists, adds and removes the tokens of a group's API.
 
+mod companion;
+
 use std::{
     io::{Read, stdin},
     path::{Path, PathBuf},
@@ -23,6 +25,7 @@ use crate::{
 
 pub const EXAMPLES: &str = "Examples:
   igra token new shop --role submit,read
+  igra token companion backup --env-file s3.env
   igra token add bo.yaml
   igra token list
   igra token remove bo
@@ -49,6 +52,8 @@ enum Action {
         #[arg(long, value_enum, value_name = "ROLE", value_delimiter = ',', required = true)]
         role: Vec<MayDo>,
     },
+    /// Create or update the Secret of a backup, relayer, forwarder or refill job that the SignerGroup declares.
+    Companion(companion::Companion),
     /// Grant a person access, using the access request that `igra access` printed.
     Add {
         /// The access request, or - for standard input
@@ -84,9 +89,11 @@ enum MayDo {
 impl Token {
     pub async fn run(self) -> Result<()> {
         let (cluster, group) = self.reach.find().await?;
-        let (mut tokens, progress) = (Tokens::read(&cluster, &group).await?, Progress::new());
+        let (tokens, progress) = (Tokens::read(&cluster, &group), Progress::new());
         match self.action {
+            Action::Companion(companion) => companion.run(&cluster, &group).await?,
             Action::New { name, role } => {
+                let mut tokens = tokens.await?;
                 let name = checked(name)?;
                 let token = new_token();
                 let roles = Vec::from_iter(role.into_iter().map(Role::from));
@@ -96,7 +103,7 @@ impl Token {
                 progress.done(format!("created a token for {name}; {DELAY}"));
             }
             Action::Add { card, admin } => {
-                let card = read_card(&card)?;
+                let (card, mut tokens) = (read_card(&card)?, tokens.await?);
                 let name = checked(card.name.clone())?;
                 ensure!(
                     card.group_id == Wallet::of(&group)?.group.to_string(),
@@ -134,8 +141,9 @@ impl Token {
                     card.approver()
                 ));
             }
-            Action::List { output } => list(&tokens.file.entries()?, output),
+            Action::List { output } => list(&tokens.await?.file.entries()?, output),
             Action::Remove { name } => {
+                let mut tokens = tokens.await?;
                 let removed = tokens.file.remove(&name)?;
                 if removed.is_empty() {
                     // A second run is no failure, but a name in another spelling must not look like one.

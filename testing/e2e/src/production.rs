@@ -113,14 +113,12 @@ async fn add_relayer_and_forwarder(shell: &Shell<'_>, fleet: &Fleet, origin: &Or
     // The annotation makes the kubelet deliver the new tokens at once.
     shell
         .run(&format!(
-            "igra token new forwarder --role read --group mint > api.token
-             kubectl create secret generic mint--forwarder -n mint --from-file api.token
-             igra token new relayer --role submit --group mint > api.token
-             kubectl create secret generic mint--relayer -n mint --from-file api.token --from-literal ORIGIN_RPC={} \
-               --from-literal ALLOW='unpaidFrom=0 mailbox='{}
-             kubectl annotate pods --all -n mint tokens=companions
-             kubectl apply -k production",
-            origin.url, origin.relayer["mailbox"]
+            "kubectl apply -k production
+             echo ORIGIN_RPC={} > relayer.env
+             igra token companion forwarder --group mint
+             igra token companion relayer --group mint --env-file relayer.env --unpaid-from 0 --yes
+             kubectl annotate pods --all -n mint tokens=companions",
+            origin.url
         ))
         .await?;
     all_pods_run(shell, fleet, &shell.stage.environment.signer_image).await?;

@@ -187,5 +187,6 @@ async fn audit_logs_go_on(shell: &Shell<'_>) -> Result<()> {
 
 async fn follow(shell: &Shell<'_>, heading: &str) -> Result<String> {
     let commands = shell.commands(GUIDE, heading)?.replace("treasury", GROUP).replace("BUCKET", BUCKET);
-    shell.run(&commands.replace("igra recover", "igra recover --yes")).await
+    let commands = commands.replace("igra recover", "igra recover --yes");
+    shell.run(&commands.replace("companion backup", "companion backup --yes")).await
 }

@@ -1,6 +1,6 @@
 //! Finds what a group needs and no backup holds: Secrets, and the person's permission to exec into pods.
 
-use std::collections::BTreeSet;
+use std::{collections::BTreeSet, mem};
 
 use anyhow::{Result, ensure};
 use igra_crds::{SignerGroup, role::Role};
@@ -8,7 +8,11 @@ use k8s_openapi::api::{authorization::v1::SelfSubjectAccessReview, core::v1::Sec
 use kube::{Api, ResourceExt, api::PostParams};
 use serde_json::json;
 
-use crate::{cluster::Cluster, terminal::Progress};
+use crate::{
+    cluster::Cluster,
+    keys::companion::{CompanionSecret, Given, command_for},
+    terminal::Progress,
+};
 
 /// Fails with everything that would keep these members from starting, or from getting the backup.
 pub async fn check(cluster: &Cluster, group: &SignerGroup, members: &[String]) -> Result<()> {
@@ -37,22 +41,32 @@ pub async fn check(cluster: &Cluster, group: &SignerGroup, members: &[String]) -
     Ok(())
 }
 
-/// The steps that the group's companions still need from the person who has recovered it.
-pub async fn of_companions(
+/// Gives each companion a Secret with a token that works. Returns the steps that are left to the person, because the group
+/// is recovered even if this fails.
+pub async fn provide_companions(
     cluster: &Cluster,
     group: &SignerGroup,
-    has_new_tokens: bool,
+    mut for_backup: Given,
+    yes: bool,
 ) -> Result<Vec<String>> {
-    let (name, spec, mut steps) = (group.name_any(), &group.spec, Vec::new());
-    let secrets = Role::declared(spec).map(|role| role.object_name(&name));
-    let secrets = if has_new_tokens { Vec::from_iter(secrets) } else { missing(cluster, secrets).await? };
-    if !secrets.is_empty() {
-        steps.push(format!(
-            "Create these Secrets, with new API tokens: {}. See docs/reference/resources.md#a-companions-secret",
-            secrets.join(", ")
-        ));
+    let (spec, mut steps) = (&group.spec, Vec::new());
+    for role in Role::declared(spec) {
+        let given = if role == Role::Backup { mem::take(&mut for_backup) } else { Given::default() };
+        let provided = async {
+            let mut secret = CompanionSecret::read(cluster, group, role, given).await?;
+            // A Secret that has survived knows better what was allowed than a backup of the SignerGroup.
+            if secret.is_new() {
+                secret.allow(&[], yes)?;
+            }
+            secret.write(&Progress::new()).await
+        };
+        if provided.await.is_err() {
+            steps.push(format!("Create the Secret of the {}: {}", role.noun(), command_for(role, group)));
+        }
     }
-    for secret in missing(cluster, spec.reserve.iter().map(|job| job.key_secret_ref.name.clone())).await? {
+    let apart = spec.reserve.iter().map(|job| job.key_secret_ref.name.clone());
+    let apart = apart.filter(|secret| *secret != Role::Reserve.object_name(&group.name_any()));
+    for secret in missing(cluster, apart).await? {
         steps.push(format!(
             "Put the refill key into the Secret {secret}, as refill.key. Until then, an owner can run `igra \
              reserve refill`."

@@ -7,7 +7,7 @@ use igra_crds::{
     BackupSpec, CompanionSpec, ForwarderSpec, GroupPolicy, KaspaNodeSpec, RefillSpec, RelayerSpec, S3Spec,
     SignerGroup, StorageSpec,
     convert::{policy::seconds, problems::Problems},
-    role::Role,
+    role::{BACKUP_EVERY, BACKUPS_KEPT, Role, S3_SECRET_KEYS},
 };
 use kube::{Resource, ResourceExt};
 use serde::Serialize;
@@ -22,23 +22,8 @@ use crate::group::{
 const GROUP_MANIFEST: &str = "group.yaml";
 /// It differs from the members' `policy.yaml`, which the operator finds by that name.
 pub(crate) const POLICY_MANIFEST: &str = "grouppolicy.yaml";
-const BACKUP_EVERY: &str = "1h";
 const PRUNING_WINDOW_SECONDS: u64 = 30 * 3_600;
-const BACKUPS_KEPT: u32 = 48;
 const RELAYER_STORAGE: &str = "1Gi";
-const S3_SECRET_KEYS: [&str; 11] = [
-    "AWS_ACCESS_KEY_ID",
-    "AWS_SECRET_ACCESS_KEY",
-    "AWS_SESSION_TOKEN",
-    "AWS_REGION",
-    "AWS_ENDPOINT_URL",
-    "AWS_ENDPOINT_URL_STS",
-    "AWS_CHECKSUM_ALGORITHM",
-    "AWS_SERVER_SIDE_ENCRYPTION",
-    "AWS_SSE_KMS_KEY_ID",
-    "AWS_SSE_BUCKET_KEY_ENABLED",
-    "AWS_VIRTUAL_HOSTED_STYLE_REQUEST",
-];
 
 /// `None` if the group does not declare this companion.
 pub(crate) fn describe(

@@ -77,9 +77,7 @@ impl<'a> Bank<'a> {
     pub async fn create_backup_secrets(&self) -> Result<()> {
         self.shell
             .run(
-                "token=$(igra token new backup --role read --group firm)
-                 { cat s3.env; echo api.token=$token; echo ALLOW=to=s3://backups/igra keep=48 every=1h; } > backup.env
-                 kubectl create secret generic firm--backup -n firm --from-env-file backup.env
+                "igra token companion backup --group firm --env-file s3.env --yes
                  kubectl annotate pods --all -n firm --overwrite tokens=backup",
             )
             .await?;

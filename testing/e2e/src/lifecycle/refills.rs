@@ -53,7 +53,7 @@ async fn open(bank: &Bank<'_>) -> Result<(Reserve, String)> {
     bank.open().await?;
     let flags = "--source reserve --id surplus-first --key firm-refill.key --group firm --timeout 0s";
     prints(bank, &format!("igra pay {} {BY_HAND_KAS} {flags}", reserve.address), "requested").await?;
-    start_job(bank, &reserve).await?;
+    start_job(bank).await?;
     prints(bank, "igra status firm", "holds 1").await?;
     Ok((reserve, String::new()))
 }
@@ -85,7 +85,7 @@ async fn recover(bank: &Bank<'_>, reserve: &Reserve) -> Result<((), String)> {
     request(bank, GROUP, 0).await?;
     request(bank, GROUP, 1).await?;
     prints(bank, "igra status firm --output json", r#""state":"expected""#).await?;
-    start_job(bank, reserve).await?;
+    start_job(bank).await?;
     bank.sync().await?;
     Ok(((), String::new()))
 }
@@ -136,9 +136,11 @@ async fn move_reserve(bank: &Bank<'_>, old: &Reserve, new: &Reserve) -> Result<(
     );
     bank.shell.run(&take).await?;
     bank.shell.edit("git/firm2-group.yaml", |spec| spec["reserve"] = new.job())?;
-    new.create_secret(&bank.shell, GROUP).await?;
     bank.shell.edit("git/group.yaml", |spec| spec["reserve"] = Value::Null)?;
     bank.sync().await?;
+    let secret = "igra token companion reserve --group firm2 --refill-key firm2-refill.key
+                  kubectl annotate pods --all -n firm --overwrite tokens=successor";
+    bank.shell.run(secret).await?;
     Ok(((), String::new()))
 }
 
@@ -172,9 +174,8 @@ async fn funds_add_up(bank: &Bank<'_>, new: &Reserve) -> Result<String> {
     .await
 }
 
-async fn start_job(bank: &Bank<'_>, reserve: &Reserve) -> Result<()> {
-    bank.shell.run("igra token new refill --role submit,read --group firm > refill.token").await?;
-    reserve.create_secret(&bank.shell, GROUP).await?;
+async fn start_job(bank: &Bank<'_>) -> Result<()> {
+    bank.shell.run("igra token companion reserve --group firm --refill-key firm-refill.key").await?;
     // The kubelet would take up to two minutes to deliver the token and the Secret.
     let hurry = "kubectl annotate pods --all -n firm --overwrite tokens=refill
                  kubectl delete pod firm--reserve-0 -n firm --wait=false";

@@ -113,7 +113,7 @@ async fn recover(shell: &Shell<'_>) -> Result<()> {
         shell.kill_at(&recover, step).await?;
     }
     let told = shell.run(&recover).await?;
-    ensure!(told.contains("The group is frozen") && !told.contains("Create these Secrets"), "{told}");
+    ensure!(told.contains("The group is frozen") && !told.contains("Create the Secret"), "{told}");
     Ok(())
 }
 

@@ -1,0 +1,52 @@
+//! `igra token companion`: creates or updates the Secret of a group's backup, relayer, forwarder or refill job.
+
+use std::path::PathBuf;
+
+use anyhow::{Result, ensure};
+use clap::{
+    Args,
+    builder::{PossibleValuesParser, TypedValueParser},
+};
+use igra_crds::{SignerGroup, role::Role};
+
+use crate::{
+    cluster::Cluster,
+    keys::companion::{CompanionSecret, Given},
+    terminal::Progress,
+};
+
+#[derive(Args, Debug)]
+pub struct Companion {
+    /// The companion's field in the SignerGroup
+    #[arg(value_parser = PossibleValuesParser::new(["backup", "relayer", "forwarder", "reserve"]).try_map(|it| it.parse::<Role>()))]
+    kind: Role,
+    /// A file with a NAME=VALUE line for each credential: the AWS_ variables, or the relayer's ORIGIN_RPC
+    #[arg(long, value_name = "FILE")]
+    env_file: Option<PathBuf>,
+    /// The refill job's key
+    #[arg(long, value_name = "FILE")]
+    refill_key: Option<PathBuf>,
+    /// A file with the passphrase of that key, if it is encrypted
+    #[arg(long, value_name = "FILE", requires = "refill_key")]
+    refill_password: Option<PathBuf>,
+    /// Confirm that the relayer may deliver old bridge messages, from this nonce on
+    #[arg(long, value_name = "NONCE")]
+    unpaid_from: Option<u64>,
+    /// Allow the companion's settings in the SignerGroup without asking
+    #[arg(long)]
+    yes: bool,
+}
+
+impl Companion {
+    pub async fn run(self, cluster: &Cluster, group: &SignerGroup) -> Result<()> {
+        let role = self.kind;
+        ensure!(self.refill_key.is_none() || role == Role::Reserve, "only the refill job has a refill key");
+        ensure!(self.unpaid_from.is_none() || role == Role::Relayer, "--unpaid-from is only for the relayer");
+        let given = Given::variables(role, self.env_file.as_deref())?
+            .with_file("refill.key", self.refill_key.as_deref())?
+            .with_file("refill.password", self.refill_password.as_deref())?;
+        let mut secret = CompanionSecret::read(cluster, group, role, given).await?;
+        secret.allow(self.unpaid_from.map(|nonce| format!("unpaidFrom={nonce}")).as_slice(), self.yes)?;
+        secret.write(&Progress::new()).await
+    }
+}

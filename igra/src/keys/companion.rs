@@ -1,0 +1,297 @@
+//! Creates and updates a companion's Secret: its API token, its credentials, and the settings that it may run with.
+
+use std::{collections::BTreeMap, fs, path::Path};
+
+use anyhow::{Context, Result, bail, ensure};
+use igra_config::{Role as TokenRole, TokenHash, text};
+use igra_crds::{
+    S3Spec, SignerGroup, SignerGroupSpec,
+    role::{BACKUP_EVERY, BACKUPS_KEPT, Role, S3_SECRET_KEYS},
+};
+use igra_keys::new_token;
+use k8s_openapi::{ByteString, api::core::v1::Secret};
+use kube::{ResourceExt, api::PostParams};
+
+use crate::{
+    cluster::Cluster,
+    keys::{Tokens, card::token_entry, member},
+    terminal::{Progress, confirm},
+};
+
+const TOKEN: &str = "api.token";
+const ALLOW: &str = "ALLOW";
+const ORIGIN_RPC: &str = "ORIGIN_RPC";
+const REFILL_KEY: &str = "refill.key";
+/// These entries of `ALLOW` have an effect even if the SignerGroup has no such field.
+const LASTING: [&str; 2] = ["unpaidFrom=", "depth="];
+
+/// Keys for a companion's Secret, from the user's files.
+#[derive(Default)]
+pub struct Given(BTreeMap<String, ByteString>);
+
+/// The Secret as it was read, with the changes since.
+pub struct CompanionSecret<'a> {
+    cluster: &'a Cluster,
+    group: &'a SignerGroup,
+    role: Role,
+    name: String,
+    found: Option<Secret>,
+    data: BTreeMap<String, ByteString>,
+}
+
+impl Given {
+    /// Reads lines of `NAME=VALUE`, as both a shell and `kubectl --from-env-file` do.
+    pub fn variables(role: Role, file: Option<&Path>) -> Result<Self> {
+        let Some(file) = file else { return Ok(Self::default()) };
+        let content = fs::read(file).with_context(|| format!("could not read {}", file.display()))?;
+        Self::parse(role, &text::decode(&content)).with_context(|| file.display().to_string())
+    }
+
+    pub fn with_file(mut self, key: &str, file: Option<&Path>) -> Result<Self> {
+        if let Some(file) = file {
+            let content = fs::read(file).with_context(|| format!("could not read {}", file.display()))?;
+            self.0.insert(key.to_owned(), ByteString(content));
+        }
+        Ok(self)
+    }
+
+    /// Its errors quote nothing, because any part of a line may be a credential.
+    fn parse(role: Role, text: &str) -> Result<Self> {
+        let known = match role {
+            Role::Backup => S3_SECRET_KEYS.to_vec(),
+            Role::Relayer => [&[ORIGIN_RPC][..], &S3_SECRET_KEYS].concat(),
+            Role::Forwarder | Role::Reserve => bail!("the {} reads no variables", role.noun()),
+        };
+        let mut keys = BTreeMap::new();
+        for (number, line) in (1..).zip(text.lines().map(str::trim)) {
+            if line.is_empty() || line.starts_with('#') {
+                continue;
+            }
+            let pair = line.strip_prefix("export ").unwrap_or(line).split_once('=');
+            let Some((name, value)) = pair.filter(|(name, _)| known.contains(&name.trim())) else {
+                bail!("line {number} must be NAME=VALUE, with one of these names: {}", known.join(", "));
+            };
+            let value = value.trim();
+            let unquoted = ['"', '\''].iter().find_map(|it| value.strip_prefix(*it)?.strip_suffix(*it));
+            keys.insert(name.trim().to_owned(), ByteString(unquoted.unwrap_or(value).into()));
+        }
+        Ok(Self(keys))
+    }
+}
+
+impl<'a> CompanionSecret<'a> {
+    /// Fails if the companion would still lack a credential. Changes nothing.
+    pub async fn read(
+        cluster: &'a Cluster,
+        group: &'a SignerGroup,
+        role: Role,
+        given: Given,
+    ) -> Result<Self> {
+        ensure!(
+            role.settings(&group.spec).is_some(),
+            "the SignerGroup has no {}: first set spec.{role}",
+            role.noun()
+        );
+        let name = role.object_name(&group.name_any());
+        let found = cluster.api::<Secret>().get_opt(&name).await;
+        let found = found.with_context(|| format!("could not read the Secret {name}"))?;
+        let mut data = found.as_ref().and_then(|found| found.data.clone()).unwrap_or_default();
+        data.extend(given.0);
+        let secret = Self { cluster, group, role, name, found, data };
+        if let Some((key, _)) = needed(role, group).filter(|(key, _)| !secret.data.contains_key(*key)) {
+            bail!("the {} needs {key}. Run: {}", role.noun(), command_for(role, group));
+        }
+        Ok(secret)
+    }
+
+    pub fn is_new(&self) -> bool {
+        self.found.is_none()
+    }
+
+    /// Allows the SignerGroup's settings. Its editors may have no access to Secrets, so a person confirms each new one.
+    pub fn allow(&mut self, more: &[String], yes: bool) -> Result<()> {
+        let old = self.text(ALLOW);
+        let entries = entries_for(self.role, &self.group.spec, &old, more);
+        let new = entries.iter().filter(|it| !old.split_whitespace().any(|known| known == *it));
+        let new = Vec::from_iter(new.map(String::as_str)).join(" ");
+        if !new.is_empty() {
+            eprintln!("The settings of the {}: {}", self.role.noun(), text::visible(&new));
+            confirm::ask("Anyone who can edit the SignerGroup can have set these. Allow them?", yes)?;
+        }
+        match entries.is_empty() {
+            true => self.data.remove(ALLOW),
+            false => self.data.insert(ALLOW.to_owned(), ByteString(entries.join(" ").into())),
+        };
+        Ok(())
+    }
+
+    /// The token is registered first, so after an interruption the next run finds a token that is not, and replaces it.
+    pub async fn write(mut self, progress: &Progress) -> Result<()> {
+        let has_new_token = self.provide_token().await?;
+        let name = &self.name;
+        let mut secret = self.found.clone().unwrap_or_default();
+        (secret.metadata.name, secret.data) = (Some(name.clone()), Some(self.data.clone()));
+        match &self.found {
+            Some(found) if *found == secret => progress.done(format!("the Secret {name} is up to date")),
+            Some(_) => {
+                let replaced =
+                    self.cluster.api::<Secret>().replace(name, &PostParams::default(), &secret).await;
+                replaced.with_context(|| format!("could not update the Secret {name}"))?;
+                progress.done(format!("updated the Secret {name}; it takes effect within two minutes"));
+            }
+            None => {
+                member::create(self.cluster, &secret).await?;
+                progress.done(format!("Secret {name}"));
+            }
+        }
+        if has_new_token && !remote_urls(self.role, &self.group.spec).is_empty() {
+            let entry = token_entry(name, self.token_hash(), token_roles(self.role));
+            progress.warn(format!(
+                "the members in other clusters need this entry in their Secret of tokens: {}",
+                serde_json::to_string(&entry)?
+            ));
+        }
+        Ok(())
+    }
+
+    /// Returns whether the token is new. One that was revoked never comes back.
+    async fn provide_token(&mut self) -> Result<bool> {
+        let (roles, hash) = (token_roles(self.role), self.token_hash());
+        let mut tokens = match self.group.spec.api.tokens_secret_ref {
+            Some(_) => Some(Tokens::read(self.cluster, self.group).await?),
+            None => None,
+        };
+        let works = match &tokens {
+            Some(tokens) => (tokens.file.entries()?.iter())
+                .any(|it| it.hash == hash && roles.iter().all(|role| it.roles.contains(role))),
+            None => self.data.contains_key(TOKEN),
+        };
+        if works {
+            return Ok(false);
+        }
+        self.data.insert(TOKEN.to_owned(), ByteString(new_token().as_bytes().to_vec()));
+        if let Some(mut tokens) = tokens.take() {
+            tokens.file.remove(&self.name)?;
+            tokens.file.add(&token_entry(&self.name, self.token_hash(), roles))?;
+            tokens.write().await?;
+        }
+        Ok(true)
+    }
+
+    fn token_hash(&self) -> TokenHash {
+        TokenHash::of(self.text(TOKEN).trim().as_bytes())
+    }
+
+    fn text(&self, key: &str) -> String {
+        self.data.get(key).map(|value| text::decode(&value.0).to_string()).unwrap_or_default()
+    }
+}
+
+/// The command that creates a companion's Secret.
+pub fn command_for(role: Role, group: &SignerGroup) -> String {
+    let flag = needed(role, group).map(|(_, flag)| format!(" {flag} FILE")).unwrap_or_default();
+    format!("igra token companion {role} --group {}{flag}", group.name_any())
+}
+
+/// The key that only the user can supply, and the flag for it.
+fn needed(role: Role, group: &SignerGroup) -> Option<(&'static str, &'static str)> {
+    let spec = &group.spec;
+    match role {
+        Role::Backup => {
+            let has_identity = spec.backup.as_ref()?.s3.as_ref().is_some_and(|s3| s3.role_arn.is_some());
+            (!has_identity).then_some(("AWS_ACCESS_KEY_ID", "--env-file"))
+        }
+        Role::Relayer => Some((ORIGIN_RPC, "--env-file")),
+        Role::Forwarder => None,
+        Role::Reserve => (spec.reserve.as_ref()?.key_secret_ref.name == role.object_name(&group.name_any()))
+            .then_some((REFILL_KEY, "--refill-key")),
+    }
+}
+
+fn token_roles(role: Role) -> &'static [TokenRole] {
+    match role {
+        Role::Backup | Role::Forwarder => &[TokenRole::Read],
+        Role::Relayer => &[TokenRole::Submit],
+        Role::Reserve => &[TokenRole::Submit, TokenRole::Read],
+    }
+}
+
+/// The entries of `ALLOW` with which [`crate::connect::allowed::Allowed`] accepts the group's settings.
+fn entries_for(role: Role, spec: &SignerGroupSpec, old: &str, more: &[String]) -> Vec<String> {
+    let of_s3 = |s3: &Option<S3Spec>| {
+        let S3Spec { endpoint, role_arn, .. } = s3.clone().unwrap_or_default();
+        let fields = [("endpoint", endpoint), ("roleArn", role_arn)];
+        fields.into_iter().filter_map(|(field, value)| Some(format!("{field}={}", value?)))
+    };
+    let mut entries = Vec::new();
+    if let Some(backup) = spec.backup.as_ref().filter(|_| role == Role::Backup) {
+        entries.push(format!("to={}", backup.to));
+        entries.push(format!("keep={}", backup.keep.unwrap_or(BACKUPS_KEPT)));
+        entries.push(format!("every={}", backup.every.as_deref().unwrap_or(BACKUP_EVERY).replace(' ', "")));
+        entries.extend(of_s3(&backup.s3));
+    }
+    if let Some(relayer) = spec.relayer.as_ref().filter(|_| role == Role::Relayer) {
+        entries.push(format!("mailbox={}", relayer.mailbox));
+        entries.extend(relayer.depth.map(|depth| format!("depth={depth}")));
+        let in_buckets = relayer.checkpoints.iter().filter(|place| place.starts_with("s3://"));
+        entries.extend(in_buckets.map(|place| format!("checkpoints={place}")));
+        entries.extend(of_s3(&relayer.s3));
+    }
+    entries.extend(remote_urls(role, spec).iter().map(|url| format!("remoteUrls={url}")));
+    entries.extend_from_slice(more);
+    for field in LASTING {
+        if !entries.iter().any(|entry| entry.starts_with(field)) {
+            entries.extend(old.split_whitespace().filter(|it| it.starts_with(field)).map(str::to_owned));
+        }
+    }
+    entries
+}
+
+fn remote_urls(role: Role, spec: &SignerGroupSpec) -> &[String] {
+    let urls = match role {
+        Role::Backup => None,
+        Role::Relayer => spec.relayer.as_ref().map(|it| &it.remote_urls),
+        Role::Forwarder => spec.forwarder.as_ref().map(|it| &it.remote_urls),
+        Role::Reserve => spec.reserve.as_ref().map(|it| &it.remote_urls),
+    };
+    urls.map_or(&[], Vec::as_slice)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::*;
+
+    #[test]
+    fn the_entries_follow_the_settings_and_keep_what_no_setting_can_restore() {
+        let backup = json!({"to": "s3://b/igra", "keep": 7, "s3": {"roleArn": "arn:x"}});
+        let relayer = json!({
+            "source": "bridge", "mailbox": "0x44", "fromBlock": 0, "remoteUrls": ["https://delta"],
+            "checkpoints": ["https://open", "s3://closed/eu/igra"],
+        });
+        let mut group: Value =
+            serde_yaml::from_str(include_str!("../../../manifests/samples/group.yaml")).unwrap();
+        (group["spec"]["backup"], group["spec"]["relayer"]) = (backup, relayer);
+        let spec = serde_json::from_value(group["spec"].take()).unwrap();
+        let entries = |role, old| entries_for(role, &spec, old, &[]).join(" ");
+
+        assert_eq!(entries(Role::Backup, "to=s3://old"), "to=s3://b/igra keep=7 every=1h roleArn=arn:x");
+        assert_eq!(
+            entries(Role::Relayer, "mailbox=0x55 depth=64\nunpaidFrom=9 remoteUrls=https://gone"),
+            "mailbox=0x44 checkpoints=s3://closed/eu/igra remoteUrls=https://delta unpaidFrom=9 depth=64"
+        );
+    }
+
+    #[test]
+    fn variables_are_read_as_people_write_them_and_no_error_quotes_one() {
+        let text = "# ours\r\nexport AWS_REGION = eu\r\n\r\nAWS_SECRET_ACCESS_KEY='a=b'\r\n";
+        let values = Given::parse(Role::Backup, text).unwrap().0.into_values().map(|value| value.0);
+        assert_eq!(Vec::from_iter(values), [&b"eu"[..], b"a=b"]);
+
+        for line in ["hunter2", "hunter2=", "ORIGIN_RPC=hunter2", "ALLOW=hunter2"] {
+            let error = Given::parse(Role::Backup, &format!("\n{line}")).err().unwrap().to_string();
+            assert!(error.starts_with("line 2 ") && !error.contains("hunter2"), "{error}");
+        }
+    }
+}
