@@ -1,4 +1,4 @@
-# Two images: `--target operator` and `--target signer`. The third one is for manifests/dev/compose.yaml.
+# Two images: `--target operator` and `--target signer`. The third one, `devnet`, is for trials on simnet.
 #
 # By default the binaries are compiled here:
 #     docker build --target signer -t igra.dev/signer:dev .
@@ -26,7 +26,7 @@ RUN cargo build --release --locked $(printf -- '--package %s ' $PROGRAMS) \
 
 FROM scratch AS prebuilt
 # A pattern may match nothing.
-COPY igra-operato[r] igra-signe[r] igr[a] /binaries/
+COPY igra-operato[r] igra-signe[r] igr[a] igra-devne[t] /binaries/
 
 # The default stands here, because buildah 1.28 would skip a stage that only the default of an ARG names.
 FROM ${BINARIES:-builder} AS binaries
@@ -43,14 +43,15 @@ COPY --from=binaries /binaries/igra-signer /binaries/igr[a] /usr/local/bin/
 USER 65532:65532
 ENTRYPOINT ["/usr/local/bin/igra-signer"]
 
-# The development network is in no release, and always compiled. It turns on more cargo features, so if PROGRAMS
-# lacks it, this stage compiles RocksDB again.
+# The development network turns on more cargo features, so if PROGRAMS lacks it, this stage compiles RocksDB again.
 FROM builder AS devnet-builder
 ARG PROGRAMS
 RUN cargo build --release --locked $(printf -- '--package %s ' $PROGRAMS igra-devnet) \
  && cp target/release/igra-devnet /binaries/
 
+FROM ${BINARIES:-devnet-builder} AS devnet-binaries
+
 FROM docker.io/library/debian:bookworm-slim AS devnet
-COPY --from=devnet-builder /binaries/igra-devnet /binaries/igra-signer /usr/local/bin/
+COPY --from=devnet-binaries /binaries/igra-devnet /binaries/igra-signe[r] /usr/local/bin/
 USER 65532:65532
 ENTRYPOINT ["/usr/local/bin/igra-devnet"]

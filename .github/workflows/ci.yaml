@@ -75,7 +75,7 @@ jobs:
     - name: Make the packages, and install Igra from them
       run: |
         git config --global --add safe.directory '*'
-        cargo xtask package --registry "ghcr.io/${GITHUB_REPOSITORY,,}"
+        cargo xtask package --simnet --registry "ghcr.io/${GITHUB_REPOSITORY,,}"
         test -f "dist/igra-operator-${GITHUB_REF_NAME#v}.tgz" || { echo "the tag is not the version of Cargo.toml"; exit 1; }
         tar -xzf dist/igra-[0-9]*.tar.gz -C /tmp igra
         /tmp/igra --version | grep --fixed-strings "(${GITHUB_SHA::12})"
@@ -84,10 +84,9 @@ jobs:
       env:
         GH_TOKEN: ${{ github.token }}
       run: |
-        apt-get install --yes --no-remove --no-install-recommends gh skopeo
-        version="${GITHUB_REF_NAME#v}"
-        skopeo login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
-        for image in operator signer; do
-          skopeo copy "oci-archive:dist/$image-image-$version.oci.tar" "docker://ghcr.io/${GITHUB_REPOSITORY,,}/$image:$version"
-        done
+        apt-get install --yes --no-remove --no-install-recommends gh
+        # Helm reads this file too.
+        skopeo login ghcr.io --authfile ~/.docker/config.json --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
+        cargo xtask package --simnet --registry "ghcr.io/${GITHUB_REPOSITORY,,}" --push
+        rm dist/igra
         gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes dist/*

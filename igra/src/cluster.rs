@@ -166,8 +166,12 @@ impl Cluster {
 
     /// Whether the cluster is OpenShift, which chooses the user of each pod.
     pub async fn assigns_users(&self) -> Result<bool> {
+        self.has_api("security.openshift.io").await
+    }
+
+    pub async fn has_api(&self, name: &str) -> Result<bool> {
         let known = self.client.list_api_groups().await.context("could not list the cluster's APIs")?;
-        Ok(known.groups.iter().any(|group| group.name == "security.openshift.io"))
+        Ok(known.groups.iter().any(|group| group.name == name))
     }
 }
 

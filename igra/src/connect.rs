@@ -6,6 +6,7 @@ pub mod binding;
 pub mod cluster_group;
 pub mod exec;
 pub mod group_view;
+pub mod hosts;
 pub mod port_forward;
 pub mod signer;
 pub mod target;

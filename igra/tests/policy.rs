@@ -72,11 +72,7 @@ fn a_group_policy_collects_signatures_until_its_rules_change() {
 fn signing_the_production_sample_adds_the_signatures_and_changes_no_other_byte() {
     let folder = folder();
     write(&folder, "group.yaml", include_str!("../../manifests/samples/group.yaml"));
-    let owners: Value = serde_json::from_str(&read(&folder, "owners.yaml")).unwrap();
-    let sample = include_str!("../../manifests/samples/production/policy.yaml")
-        .replace("DESK_KEY", "e054ea3b5162fe2bb405af6fdccbb5223313fead77f24f067b19a9c7dc284515")
-        .replace("FAY_KEY", owners["keys"][0]["publicKey"].as_str().unwrap())
-        .replace("RECIPIENT", "kaspasim:qznfp9k9c7t6kfj09uwl5zjyrlfradjy5x7ytqgfurtntkjlygp97za27qtcg");
+    let sample = include_str!("../../manifests/samples/production/policy.yaml");
     for (mark, ending) in [("", "\n"), ("\u{feff}", "\r\n")] {
         let unsigned = format!("{mark}{}", sample.replace('\n', ending));
         write(&folder, "resource.yaml", &unsigned);

@@ -4,6 +4,7 @@ mod clients;
 mod crates;
 pub mod first_day;
 pub mod images;
+mod push;
 
 use std::{
     fs,
@@ -26,6 +27,9 @@ const VERSION: &str = env!("CARGO_PKG_VERSION");
 const PROGRAMS: [&str; 3] = ["igra", "igra-operator", "igra-signer"];
 /// Images with such a name are never pulled.
 const NO_REGISTRY: &str = "igra.dev";
+const IMAGES: [&str; 3] = ["operator", "signer", "devnet"];
+/// It is in the folder unpacked too, so that the next command can use it.
+const CLI: &str = "igra";
 const CHECKSUMS: &str = "SHA256SUMS";
 
 /// Make the files of a release: programs, images, chart, install.yaml, client packages, lists of crates, and checksums.
@@ -40,6 +44,12 @@ pub struct Package {
     /// Pack the development build, to try the packages without waiting for a release build.
     #[arg(long)]
     pub debug: bool,
+    /// Also make the image of the demo's Kaspa node and faucet, for `igra init --network simnet`. It is a development build.
+    #[arg(long)]
+    pub simnet: bool,
+    /// Push the images and the chart to the registry. Log in first, with `docker login` or with both skopeo and helm.
+    #[arg(long, requires = "registry")]
+    pub push: bool,
 }
 
 /// The commit that is packed.
@@ -52,12 +62,16 @@ struct Source {
 impl Package {
     /// Development packages in the build directory.
     pub fn trial(places: &Places) -> Package {
-        Package { out: places.target.join("packages"), registry: NO_REGISTRY.to_owned(), debug: true }
+        let (out, registry) = (places.target.join("packages"), NO_REGISTRY.to_owned());
+        Package { out, registry, debug: true, simnet: true, push: false }
     }
 
     pub fn run(&self, places: &Places) -> Result<()> {
         if let Some(file) = foreign_file(&self.out) {
             bail!("{} is not from an earlier run: name another folder with --out", file.display());
+        }
+        if self.push {
+            push::prepare(places, &self.registry)?;
         }
         setup::provide_packages(places, Scope::Images)?;
         let tools = setup::provide_kubernetes(places, Scope::Build)?;
@@ -70,14 +84,20 @@ impl Package {
             let list = crates::list(places, program, VERSION)?;
             places::write(&files.join(format!("{program}-{VERSION}.cdx.json")), list)?;
         }
-        for target in ["operator", "signer"] {
+        for target in IMAGES.into_iter().filter(|target| self.simnet || *target != "devnet") {
+            let programs = if target == "devnet" { &compile_devnet(places)? } else { &programs };
             let name = format!("{}/{target}:{VERSION}", self.registry);
             let archive = files.join(format!("{target}-image-{VERSION}.oci.tar"));
-            images::make_release(places, &programs, target, &name, &source.time, &archive)?;
+            images::make_release(places, programs, target, &name, &source.time, &archive)?;
         }
-        self.pack_chart(places, &tools, &files)?;
+        let chart = pack_chart(places, &tools, &self.registry, None, &files)?;
+        places::write(&files.join("install.yaml"), generate::rendered(&tools, &chart)?)?;
         self.deliver(&files)?;
+        fs::copy(programs.join(CLI), self.out.join(CLI))?;
         say(format!("the packages of {} are in {}", source.commit, self.out.display()));
+        if self.push {
+            push::run(places, &tools, &self.out, &self.registry)?;
+        }
         Ok(())
     }
 
@@ -95,17 +115,6 @@ impl Package {
         }
         fs::copy(places.root.join("LICENSE"), folder.join("LICENSE"))?;
         Ok(folder)
-    }
-
-    fn pack_chart(&self, places: &Places, tools: &Tools, files: &Path) -> Result<()> {
-        let chart = places.own_scratch("package-chart")?.join("igra-operator");
-        output(command("cp", &["-R"]).arg(places.root.join("charts/igra-operator")).arg(&chart))?;
-        let values = chart.join("values.yaml");
-        let named =
-            places::read(&values)?.replace(&format!(": {NO_REGISTRY}/"), &format!(": {}/", self.registry));
-        places::write(&values, named)?;
-        output(command(&tools.helm, &["package", "--destination"]).arg(files).arg(&chart))?;
-        places::write(&files.join("install.yaml"), generate::rendered(tools, &chart)?)
     }
 
     /// Writes the checksums, and replaces the files of an earlier run.
@@ -160,6 +169,32 @@ fn compile_release(places: &Places, source: &Source) -> Result<PathBuf> {
     Ok(target.join("release"))
 }
 
+/// A release build of it would compile RocksDB and most libraries a second time, because it needs other features.
+fn compile_devnet(places: &Places) -> Result<PathBuf> {
+    workspace::build(places, &["igra-devnet"])?;
+    let folder = places.own_scratch("package-devnet")?;
+    images::strip(&workspace::built(places, "igra-devnet")?, &folder.join("igra-devnet"))?;
+    Ok(folder)
+}
+
+/// Packs the chart for a registry into the folder `out`. Returns its unpacked copy.
+fn pack_chart(
+    places: &Places,
+    tools: &Tools,
+    registry: &str,
+    signer_digest: Option<&str>,
+    out: &Path,
+) -> Result<PathBuf> {
+    let chart = places.own_scratch("package-chart")?.join("igra-operator");
+    output(command("cp", &["-R"]).arg(places.root.join("charts/igra-operator")).arg(&chart))?;
+    let (values, signer) = (chart.join("values.yaml"), format!("/signer:{VERSION}"));
+    let pinned = signer_digest.map_or(signer.clone(), |digest| format!("{signer}@{digest}"));
+    let named = places::read(&values)?.replace(&format!(": {NO_REGISTRY}/"), &format!(": {registry}/"));
+    places::write(&values, named.replace(&signer, &pinned))?;
+    output(command(&tools.helm, &["package", "--destination"]).arg(out).arg(&chart))?;
+    Ok(chart)
+}
+
 fn archive(programs: &Path, program: &str, source: &Source, files: &Path) -> Result<()> {
     let file = files.join(format!("{program}-{VERSION}-linux-{}.tar.gz", std::env::consts::ARCH));
     let mut tar = command("tar", &["--create", "--use-compress-program=gzip -n", "--owner=0", "--group=0"]);
@@ -176,11 +211,11 @@ fn is_package(name: &str) -> bool {
             .is_some_and(|version| version.starts_with(char::is_numeric) && version.matches('.').count() >= 2)
     };
     let archive = format!("-linux-{}.tar.gz", std::env::consts::ARCH);
-    [CHECKSUMS, "install.yaml"].contains(&name)
+    [CHECKSUMS, CLI, "install.yaml"].contains(&name)
         || has_form("igra-operator", ".tgz")
         || clients::ARCHIVES.into_iter().any(|(_, client, end)| has_form(client, end))
         || PROGRAMS.into_iter().any(|program| has_form(program, &archive) || has_form(program, ".cdx.json"))
-        || ["operator-image", "signer-image"].into_iter().any(|image| has_form(image, ".oci.tar"))
+        || IMAGES.into_iter().any(|image| has_form(&format!("{image}-image"), ".oci.tar"))
 }
 
 /// A file in the folder that no earlier run has made. Such a run has always left its checksums.

@@ -75,6 +75,8 @@ pub struct Stage {
     pub prometheus_operator: Option<PathBuf>,
     pub s3_server: Option<PathBuf>,
     pub vault: Option<PathBuf>,
+    /// The registry to which the images and the chart were pushed.
+    pub registry: Option<String>,
     /// The public key with which Vault verifies the cluster's tokens.
     pub service_account_key: Option<PathBuf>,
 }
@@ -102,6 +104,7 @@ impl Stage {
             prometheus_operator: None,
             s3_server: None,
             vault: None,
+            registry: None,
             service_account_key: Some(cluster.service_account_key()),
         })
     }
@@ -125,6 +128,11 @@ pub fn run_on_new_cluster(places: &Places, tools: &Tools, e2e: &E2e) -> Result<(
     needs("Prometheus").then(|| setup::provide_prometheus(places)).transpose()?;
     let (cluster, images) = cluster_and_images(places, tools, "test")?;
     let mut stage = Stage { prometheus_operator, s3_server, vault, ..Stage::on(&cluster, &images)? };
+    if needs("DevnetImage") {
+        let devnet = images::make_devnet(places)?;
+        cluster.import(&devnet.archive)?;
+        cluster.tag(&devnet.name, &images.signer.name.replace("/signer:", "/devnet:"))?;
+    }
     let second = needs("SecondCluster").then(|| Cluster::up(places, tools, "second")).transpose()?;
     if let Some(second) = &second {
         cluster.connect(second)?;
@@ -203,6 +211,7 @@ fn program(places: &Places, tools: &Tools, stage: &Stage, arguments: &[&str]) ->
     program.envs(stage.second_kubeconfig.iter().map(|file| ("IGRA_SECOND_KUBECONFIG", file)));
     program.envs(stage.prometheus_operator.iter().map(|folder| ("IGRA_PROMETHEUS_OPERATOR", folder)));
     program.envs(stage.s3_server.iter().map(|program| ("IGRA_SEAWEEDFS", program)));
+    program.envs(stage.registry.iter().map(|registry| ("IGRA_REGISTRY", registry)));
     program.envs(stage.vault.iter().map(|program| ("IGRA_VAULT_BIN", program)));
     program.envs(stage.service_account_key.iter().map(|file| ("IGRA_SERVICE_ACCOUNT_KEY", file)));
     if let Some(Earlier { chart, images }) = &stage.earlier {

@@ -1,7 +1,9 @@
 //! `igra init`: makes a group, from an empty namespace to signers that are ready.
 
 mod companions;
+mod directory;
 mod finish;
+mod manifests;
 mod objects;
 mod owners;
 mod predecessor;
@@ -23,7 +25,7 @@ use kube::{Api, Resource, ResourceExt, api::PostParams};
 use serde::{Serialize, de::DeserializeOwned};
 use serde_json::json;
 
-use self::predecessor::Predecessor;
+use self::{directory::DirectoryFlags, predecessor::Predecessor};
 use crate::{
     cluster::{Cluster, ClusterFlags, GroupName, apply, as_applied},
     keys::{
@@ -37,7 +39,9 @@ const FIRST_MAX_KAS: &str = "100";
 const FIRST_DAY_KAS: &str = "1000";
 
 pub const EXAMPLES: &str = "Examples:
-  igra init treasury --network testnet-10 --threshold 2 --members alpha,beta,gamma --node grpc://kaspad:16210
+  igra init treasury --network simnet --threshold 2 --members alpha,beta,gamma --dir treasury
+  igra init treasury --network mainnet --threshold 3 --members alpha,beta,gamma,delta --dir production \\
+    --owners owners.yaml --bucket s3://BUCKET/igra --bucket-env s3.env
   igra init treasury --network mainnet --threshold 3 --entry alpha.yaml --entry beta.yaml --entry gamma.yaml \\
     --entry delta.yaml --node grpc://kaspad:16110 --expose LoadBalancer
   igra init treasury2 --succeeds treasury --threshold 2 --members alpha,beta,delta
@@ -46,10 +50,13 @@ The members' keys are generated on this machine, written to encrypted key backup
 stored in Secrets. Move the key backups to a safe offline location. Your own tokens and approver key are stored in
 ~/.config/igra.
 
+With --dir, the command creates only the namespace and the Secrets. It writes the group, its policy, its certificate
+and its Kaspa nodes into a directory that is safe to commit. Without --dir, it creates the group itself.
+
 After an interruption, run the command again: it continues, and leaves existing resources unchanged.
 
 A group that spans several clusters needs the member entries of all members, which `igra join` prints.
-With --owners, the first run writes a policy for the owners to sign, and the next run creates the group.
+With --owners and without --dir, the first run writes a policy to sign, and the next run creates the group.
 With --succeeds, run `igra move` afterwards to move the funds to the new group.";
 
 #[derive(Args, Debug)]
@@ -84,9 +91,11 @@ pub struct Init {
     /// A member entry that `igra join` printed; repeat for each member
     #[arg(long, value_name = "FILE", conflicts_with = "members")]
     entry: Vec<PathBuf>,
-    /// The members' Kaspa node; repeat for more. A signer uses the next one when a node fails or stalls
-    #[arg(long, value_name = "GRPC://HOST:PORT", required_unless_present = "succeeds")]
+    /// A Kaspa node for one member or for all; repeat for spares [default with --dir: a new node for each member]
+    #[arg(long, value_name = "[MEMBER=]GRPC://HOST:PORT", required_unless_present_any = ["succeeds", "dir"])]
     node: Vec<String>,
+    #[command(flatten)]
+    directory: DirectoryFlags,
     /// The directory for the key backups
     #[arg(long, value_name = "DIR", default_value = "keys")]
     backup: PathBuf,
@@ -182,7 +191,9 @@ impl Init {
         if let Some(group) = cluster.groups().get_opt(&self.name).await? {
             self.compare(&group)?;
             progress.done(format!("the group {} already exists and was not changed", self.name));
-            self.warn_of_other_settings(&group, &progress)?;
+            if self.directory.dir.is_none() {
+                self.warn_of_other_settings(&group, &progress)?;
+            }
             let wallet = joined.as_ref().map(|members| self.wallet(members)).transpose()?;
             // Each person who ran `igra join` has a backup of their own, which still lacks the other public keys.
             if let Some((members, wallet)) = joined.as_ref().zip(wallet.as_ref()) {
@@ -218,6 +229,9 @@ impl Init {
                     found.check_wrapping(&self.wrapping, places.names(&member.name))?;
                 }
             }
+            if let Some(dir) = &self.directory.dir {
+                return self.tell_is_applied(dir, &group);
+            }
             return self.finish(&cluster, &progress, wallet.as_ref(), false).await;
         }
         ensure!(
@@ -226,6 +240,7 @@ impl Init {
              this command again after a person with the Role igra-founder has run it"
         );
         self.check_wrapping(&cluster, joined.as_deref().unwrap_or_default()).await?;
+        let directory = self.prepare_directory(&cluster).await?;
         if cluster.make_namespace().await? {
             progress.done(format!("namespace {}", cluster.namespace));
         }
@@ -237,6 +252,7 @@ impl Init {
             }
         };
         let wallet = self.wallet(&members)?;
+        directory.iter().try_for_each(|directory| directory.check_is_for(&wallet))?;
         self.dry_run(&cluster, &members).await?;
         entries::complete_backups(&members, &wallet, &places, &progress)?;
         let mut group = self.group(&members)?;
@@ -245,6 +261,14 @@ impl Init {
         match &self.succeeds {
             Some(old) => progress.done(format!("settings and tokens inherited from {old}")),
             None => self.give_access(&cluster, &access, &progress).await?,
+        }
+        if let Some(directory) = directory {
+            if owners.is_none() {
+                self.check_pins_have_policy(&cluster, &group).await?;
+            }
+            return self
+                .write_directory(directory, &cluster, (&group, owners.as_ref()), &access, &progress)
+                .await;
         }
         let policy = match &owners {
             Some(owners) => self.signed_policy(owners, &group, &access)?,

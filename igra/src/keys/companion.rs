@@ -118,11 +118,13 @@ impl<'a> CompanionSecret<'a> {
             eprintln!("The settings of the {}: {}", self.role.noun(), text::visible(&new));
             confirm::ask("Anyone who can edit the SignerGroup can have set these. Allow them?", yes)?;
         }
-        match entries.is_empty() {
-            true => self.data.remove(ALLOW),
-            false => self.data.insert(ALLOW.to_owned(), ByteString(entries.join(" ").into())),
-        };
+        self.set_entries(&entries);
         Ok(())
+    }
+
+    /// The same for settings that the person has typed.
+    pub fn allow_without_asking(&mut self) {
+        self.set_entries(&entries_for(self.role, &self.group.spec, "", &[]));
     }
 
     /// The token is registered first, so after an interruption the next run finds a token that is not, and replaces it.
@@ -176,6 +178,13 @@ impl<'a> CompanionSecret<'a> {
             tokens.write().await?;
         }
         Ok(true)
+    }
+
+    fn set_entries(&mut self, entries: &[String]) {
+        match entries.is_empty() {
+            true => self.data.remove(ALLOW),
+            false => self.data.insert(ALLOW.to_owned(), ByteString(entries.join(" ").into())),
+        };
     }
 
     fn token_hash(&self) -> TokenHash {

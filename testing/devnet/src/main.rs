@@ -98,6 +98,9 @@ struct NodeCommand {
     /// forgotten.
     #[arg(long, value_name = "BLOCKS", value_parser = clap::value_parser!(u64).range(SHORTEST_MEMORY..))]
     memory: Option<u64>,
+    /// Send 1000 KAS to this address at the start, unless it has funds.
+    #[arg(long, value_name = "ADDRESS")]
+    fund: Option<String>,
 }
 
 #[derive(Args)]
@@ -250,6 +253,11 @@ async fn node(command: NodeCommand) -> anyhow::Result<()> {
         ..NodeOptions::default()
     };
     let node = Arc::new(Node::start(options).await?);
+    if let Some(address) = &command.fund
+        && node.utxos(address).await?.is_empty()
+    {
+        node.fund(address, Sompi(1_000 * SOMPI_PER_KAS)).await?;
+    }
     let control = match command.control {
         Some(listen) => Some(Control::serve(node.clone(), listen).await?),
         None => None,

@@ -139,14 +139,19 @@ fn forgetful() -> NodeOptions {
 
 #[test]
 fn kaspad_takes_the_arguments_of_the_sample_as_signers_need_them() {
-    let set = include_str!("../../../manifests/samples/kaspad.yaml").rsplit("\n---\n").next().unwrap();
+    takes_the_arguments(include_str!("../../../manifests/samples/kaspad.yaml"), "testnet-10");
+    takes_the_arguments(include_str!("../../../manifests/samples/production/kaspad.yaml"), "mainnet");
+}
+
+fn takes_the_arguments(manifests: &str, network: &str) {
+    let set = manifests.rsplit("\n---\n").next().unwrap();
     let set: serde_json::Value = serde_yaml::from_str(set).unwrap();
     let container = &set["spec"]["template"]["spec"]["containers"][0];
     let given = container["args"].as_array().unwrap().iter().map(|argument| argument.as_str().unwrap());
 
     let arguments = kaspad_lib::args::Args::parse(["kaspad"].into_iter().chain(given)).unwrap();
 
-    assert_eq!(arguments.network().to_string(), "testnet-10");
+    assert_eq!(arguments.network().to_string(), network);
     assert!(arguments.utxoindex);
     let port = &container["ports"][0]["containerPort"];
     assert_eq!(arguments.rpclisten.unwrap().to_string(), format!("0.0.0.0:{port}"));

@@ -61,6 +61,11 @@ impl Environment {
         path("IGRA_PROMETHEUS_OPERATOR")
     }
 
+    /// The registry to which the images and the chart were pushed.
+    pub(crate) fn registry(&self) -> Result<String> {
+        text("IGRA_REGISTRY")
+    }
+
     /// The program of SeaweedFS.
     pub fn s3_server(&self) -> Result<PathBuf> {
         path("IGRA_SEAWEEDFS")

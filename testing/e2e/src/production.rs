@@ -1,12 +1,12 @@
-//! Applies `manifests/samples/production` by the commands of `docs/guides/run-from-git.md`, adds a relayer and a
-//! forwarder, upgrades the operator, and deletes the group.
+//! Creates a group by the commands of `docs/guides/run-from-git.md`, adds a relayer and a forwarder,
+//! upgrades the operator, and deletes the group.
 
 mod origin;
 pub mod recreated;
 
 use std::fs;
 
-use anyhow::{Result, ensure};
+use anyhow::{Result, bail, ensure};
 use igra_group::SOMPI_PER_KAS;
 use serde_json::{Value, json};
 
@@ -14,8 +14,8 @@ use self::origin::Origin;
 use crate::{
     environment::Environment,
     fleet::Fleet,
-    owners::name_owners,
     progress::Progress,
+    quick_start::{blocks, commands_in, steps},
     recipient,
     s3::{BUCKET, S3},
     shell::Shell,
@@ -27,6 +27,8 @@ use crate::{
 
 const GROUP: &str = "mint";
 const CONDITIONS: [&str; 5] = ["Ready", "KeysWrapped", "BackupReady", "RelayerReady", "ForwarderReady"];
+/// From an installed operator to a checked group.
+const MOST_COMMANDS: usize = 10;
 const PAYMENT: u64 = 5 * SOMPI_PER_KAS;
 const EXIT: u64 = 20 * SOMPI_PER_KAS;
 const DEPOSIT_KAS: &str = "500";
@@ -68,45 +70,59 @@ async fn follow_the_guide(
     edit_policy: impl FnOnce(String) -> String,
 ) -> Result<()> {
     let (login, vault) = if has_vault { (LOGIN, "--vault vault.yaml") } else { (":", "") };
-    let group = shell.group;
-    let follow = async |heading| {
-        let commands = (shell.commands("guides/run-from-git.md", heading)?.replace("treasury", group))
-            .replace("testnet-10", &format!("simnet --storage 1Gi --no-passphrase {vault}"))
-            .replace("policy sign", "policy sign --yes")
-            .replace("policy confirm", "policy confirm --yes");
-        shell.run(&format!("{login}; PAYEE={payee}; BACKUPS={BUCKET}\n{commands}")).await
+    let (group, page) = (shell.group, fs::read_to_string(shell.folder.join("docs/guides/run-from-git.md"))?);
+    let scripts = Vec::from_iter(steps(&page).map(|step| String::from_iter(blocks(step, "sh"))));
+    let [name_owners, create, sign, apply, check] = &scripts[..] else { bail!("the guide has other steps") };
+    ensure!(
+        commands_in(&scripts.concat()) <= MOST_COMMANDS,
+        "the guide has more than {MOST_COMMANDS} commands"
+    );
+    // This cluster cannot pull kaspad, has images without digests, and cannot wait for mainnet's depths.
+    let accepted = format!("shared-nodes,image,depths{}", if has_vault { "" } else { ",plain-keys" });
+    let here = [
+        ("treasury", group.to_owned()),
+        ("mainnet", "simnet --no-passphrase".to_owned()),
+        ("igra init", format!("igra init --node $NODE --storage 1Gi --approver desk {vault}")),
+        ("BUCKET", BUCKET.to_owned()),
+        ("policy sign", "policy sign --yes".to_owned()),
+        ("policy confirm", "policy confirm --yes".to_owned()),
+        ("plain-keys", accepted),
+        ("--timeout 24h", "--timeout 5m".to_owned()),
+    ];
+    let follow = async |script: &str| {
+        let script = here.iter().fold(script.to_owned(), |script, (word, ours)| script.replace(word, ours));
+        shell.run(&format!("{login}\n{script}")).await
     };
-    name_owners(shell, Some("24h")).await?;
-    let sample = shell.stage.environment.samples.join("production");
-    shell
-        .run(&format!(
-            "cp -r {sample:?} .; sed -i s/treasury/{group}/g production/*
-             openssl req -x509 -newkey rsa:2048 -nodes -keyout tls.key -out tls.crt -subj /CN={group} \
-               -addext subjectAltName=DNS:{group}-api.{group} -addext basicConstraints=critical,CA:FALSE"
-        ))
-        .await?;
-    follow("1. Create the keys").await?;
-    shell.edit(&format!("production/{group}-group.yaml"), |spec| {
+    fs::write(shell.folder.join("owners.yaml"), blocks(&page, "yaml").next().unwrap_or_default())?;
+    follow(name_owners).await?;
+    follow(create).await?;
+    shell.edit("production/group.yaml", |spec| {
         spec["depths"] = json!({"coin": 100, "deposit": 100, "settled": 100, "final": 300});
     })?;
-    follow("2. Fill in the sample").await?;
 
     let policy = shell.folder.join("production/policy.yaml");
-    let unsigned = edit_policy(fs::read_to_string(&policy)?);
+    let unsigned = edit_policy(fs::read_to_string(&policy)?.replacen(
+        "allow:\n",
+        &format!("allow:\n    - {payee}\n"),
+        1,
+    ));
     fs::write(&policy, &unsigned)?;
-    follow("3. Sign the policy").await?;
+    follow(sign).await?;
     let signed = fs::read_to_string(&policy)?;
-    let mut lines = signed.lines();
-    ensure!(
-        unsigned.lines().all(|line| lines.any(|kept| kept == line)),
-        "signing has changed a line: {signed}"
-    );
-    follow("4. Apply").await.map(drop)
+    let rules = |text: &str| text.split("  signed:").next().map(str::to_owned);
+    ensure!(rules(&signed) == rules(&unsigned), "signing has changed a line: {signed}");
+    follow(create).await?;
+    ensure!(fs::read_to_string(&policy)? == signed, "a second igra init has changed the policy");
+    follow(apply).await?;
+    until("igra check to pass", 120, async || {
+        Ok(follow(&format!("sleep 1; exec >&2\n{check}")).await.map(drop).map_err(|error| error.to_string()))
+    })
+    .await
 }
 
 async fn add_relayer_and_forwarder(shell: &Shell<'_>, fleet: &Fleet, origin: &Origin) -> Result<()> {
     let lives = fleet.lives().await?;
-    shell.edit("production/settings.yaml", |spec| {
+    shell.edit("production/group.yaml", |spec| {
         spec["forwarder"] = json!({"accounts": 100});
         spec["relayer"] = origin.relayer.clone();
     })?;
@@ -168,7 +184,7 @@ async fn all_pods_run(shell: &Shell<'_>, fleet: &Fleet, image: &str) -> Result<(
 }
 
 async fn companions_go_with_the_group(shell: &Shell<'_>) -> Result<()> {
-    shell.edit("production/settings.yaml", |spec| spec["forwarder"] = Value::Null)?;
+    shell.edit("production/group.yaml", |spec| spec["forwarder"] = Value::Null)?;
     shell.run("kubectl apply -k production").await?;
     only_remains(shell, "igra.dev/companion=forwarder", "").await?;
     shell

@@ -1,75 +1,102 @@
-//! Follows `docs/quick-start.md`: saves its manifests, fills in their placeholders, and runs its commands.
+//! Follows `docs/quick-start.md` to the first payment, and then connects an application in another namespace.
 //!
-//! The stage has the operator already, so `first_day` runs the step that installs it.
+//! The stage has the operator already, so `first_day` runs the step that installs it, and the daily tasks.
 
 use std::fs;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Result, ensure};
+use serde_json::{Value, json};
 
-use crate::{recipient, runbook, shell::Shell, stage::Stage};
+use crate::{runbook, shell::Shell, stage::Stage, wait::until};
 
-const PAGE: &str = "quick-start.md";
 /// The stage's own group has the name that the page uses.
 const GROUP: &str = "quick";
-const MONITORING: &str = "8. Enable monitoring";
-/// The short depths of the samples, so that the test need not mine thousands of blocks.
-const SIMNET: &str = "network: simnet\n  depths: {coin: 10, deposit: 20, settled: 20, final: 200}";
+/// The numbered steps, and the most commands, that lead from a clone to the first payment.
+const FIRST_PAYMENT: (usize, usize) = (3, 6);
 
 pub async fn leads_to_a_payment(stage: &Stage) -> Result<String> {
-    let (shell, shop) = (Shell::new(stage, GROUP)?, recipient::new_address());
-    let page = fs::read_to_string(shell.folder.join("docs").join(PAGE))?;
-    let ours = [
-        ("treasury", GROUP),
-        ("network: testnet-10", SIMNET),
-        ("testnet-10", "simnet"),
-        ("grpc://kaspad.kaspa:16210", &stage.node.endpoint()),
-        ("ADDRESS", &shop),
-    ];
-    let mut placeholders = Vec::from(ours.map(|(word, ours)| (word.to_owned(), ours.to_owned())));
+    let shell = &Shell::new(stage, GROUP)?;
+    let page = fs::read_to_string(shell.folder.join("docs/quick-start.md"))?;
+    let scripts =
+        Vec::from_iter(steps(&page).take(FIRST_PAYMENT.0).map(|it| String::from_iter(blocks(it, "sh"))));
+    let count = commands_in(&scripts.concat());
+    ensure!(count <= FIRST_PAYMENT.1, "the first payment takes {count} commands");
+    let script = (scripts[1..].concat().replace("treasury", GROUP).replace("dist/igra", "igra"))
+        .replace("igra init", "igra init --no-passphrase")
+        .replace("igra pay", &format!("igra pay --group {GROUP}"))
+        .replace("10m", "4m");
 
-    let follow = async {
-        let mut printed = String::new();
-        let steps = steps(&page).skip(1).take_while(|step| !step.starts_with(MONITORING));
-        for block in steps.flat_map(|step| step.split("```")) {
-            let block =
-                placeholders.iter().fold(block.to_owned(), |block, (word, ours)| block.replace(word, ours));
-            if let Some(manifest) = block.strip_prefix("yaml\n") {
-                let name = manifest.lines().next().and_then(|line| line.strip_prefix("# "));
-                fs::write(shell.folder.join(name.context("a manifest does not name its file")?), manifest)?;
-            }
-            let Some(commands) = block.strip_prefix("sh\n") else { continue };
-            let told = shell.run(commands).await?;
-            placeholders.extend(values_in(&told));
-            if let Some(address) = told.lines().find(|line| line.starts_with("kaspasim:")) {
-                stage.node.fund(address, "10").await?;
-            }
-            printed += &told;
-        }
-        Ok(printed)
-    };
-    let printed = stage.with_more_blocks(follow).await?;
+    shell.run(&script).await?;
+    let again = shell.run(&format!("cp -r quick first; exec 2>&1\n{script}diff -r first quick")).await?;
 
-    for shown in blocks(&page, "text").flat_map(str::lines).filter(|line| line.contains("igra.dev/")) {
-        let shown = shown.replace("treasury", GROUP).replace("testnet-10", "simnet");
-        ensure!(has_row(&printed, &shown), "the page shows {shown}, and kubectl has printed {printed}");
-    }
-    let again = shell.run(&format!("igra pay {shop} 1.5 --id invoice-1 --group {GROUP} 2>&1")).await?;
     ensure!(again.contains("invoice-1 was paid earlier"), "{again}");
-    shell.refused(&format!("igra pay {shop} 101 --group {GROUP}"), "100 KAS").await?;
-    let coins = stage.node.coins(&shop).await?;
-    ensure!(matches!(coins[..], [(_, 150_000_000)]), "the recipient has {coins:?}");
+    shell.refused("igra pay shop 101 --group quick", "100 KAS").await?;
+    shell.run("! grep -rF -e \"$(cat $IGRA_HOME/*/api.token)\" -e 'kind: Secret' quick").await?;
+    an_application_pays(shell).await?;
+    has_paid(async || shell.run("igra status quick --output json").await, 350_000_000).await?;
     stage.kubectl.remove_group(GROUP, GROUP).await?;
-    Ok("keys, Secrets and manifests as on the page; the recipient has the payment once".to_owned())
+    shell.run("kubectl delete namespace quick-kaspa quick-shop --wait=false").await?;
+    Ok(format!("{count} commands to a payment; an application in another namespace paid over TLS"))
+}
+
+async fn an_application_pays(shell: &Shell<'_>) -> Result<()> {
+    let create =
+        shell.commands("guides/connect-an-application.md", "Create credentials for your application")?;
+    let entry = shell.run(&create.replace("treasury", GROUP)).await?;
+    let entry: Vec<Value> = serde_yaml::from_str(&entry)?;
+    ensure!(
+        serde_yaml::from_str::<Vec<Value>>(&shell.run(&create.replace("treasury", GROUP)).await?)? == entry
+    );
+    shell.edit("quick/policy.yaml", |spec| {
+        spec["approvers"] = json!([spec["approvers"][0], entry[0]]);
+        spec["sources"][0]["api"]["approvers"] = json!([spec["approvers"][0]["name"], "shop"]);
+    })?;
+    let pod = json!({"spec": {
+        "restartPolicy": "Never",
+        "volumes": [{"name": "igra", "secret": {"secretName": "igra"}}],
+        "containers": [{
+            "name": "shop",
+            "image": shell.stage.environment.signer_image,
+            "imagePullPolicy": "Never",
+            "command": ["sh", "-c", "until igra pay --connection /igra/shop.json $TO 2 --id order-1; do sleep 2; done"],
+            "env": [{"name": "TO", "value": shell.run("grep -om1 'kaspasim:[a-z0-9]*' quick/policy.yaml").await?.trim()}],
+            "volumeMounts": [{"name": "igra", "mountPath": "/igra"}],
+        }],
+    }});
+    // The annotation makes the kubelet deliver the policy and the token at once.
+    shell
+        .run(&format!(
+            "kubectl apply -k quick; sleep 2; kubectl annotate pods --all -n quick shop=new
+             kubectl create namespace quick-shop; kubectl label namespace quick-shop igra.dev/client-of=quick
+             kubectl create secret generic igra -n quick-shop --from-file shop.json
+             kubectl wait serviceaccount default -n quick-shop --for=create
+             kubectl run shop -n quick-shop --image unused --overrides '{pod}'
+             kubectl wait pod shop -n quick-shop --for=jsonpath='{{.status.phase}}=Succeeded' --timeout 3m ||
+               {{ kubectl logs shop -n quick-shop >&2; exit 1; }}"
+        ))
+        .await
+        .map(drop)
+}
+
+/// Waits until the status shows the faucet's funds less these payments and their fees.
+pub async fn has_paid(status: impl AsyncFn() -> Result<String>, paid_sompi: u64) -> Result<()> {
+    let left = 100_000_000_000 - paid_sompi;
+    until("the balance after each payment was made once", 30, async || {
+        let funds = serde_json::from_str::<Value>(&status().await?)?["funds"].take();
+        let balance = funds["balanceSompi"].as_str().and_then(|sompi| sompi.parse().ok()).unwrap_or(0);
+        Ok(if (left - 50_000_000..left).contains(&balance) { Ok(()) } else { Err(funds.to_string()) })
+    })
+    .await
 }
 
 /// Runs the step that enables monitoring, for a Prometheus that selects by this `release`, and with further chart values.
 pub async fn enable_monitoring(stage: &Stage, release: &str, values: &str) -> Result<()> {
     let environment = &stage.environment;
-    let step = runbook::section(stage, PAGE, &format!("## {MONITORING}"))?;
+    let step = runbook::section(stage, "guides/run-from-git.md", "## Enable monitoring")?;
     let commands = String::from_iter(blocks(&step, "sh"))
         .replace("helm upgrade", &format!("{:?} upgrade --set {values}", environment.helm))
         .replace(
-            concat!("igra-operator-", env!("CARGO_PKG_VERSION"), ".tgz"),
+            concat!("oci://REGISTRY/igra-operator --version ", env!("CARGO_PKG_VERSION")),
             &format!("{:?}", environment.chart),
         )
         .replace("RELEASE", release);
@@ -86,29 +113,6 @@ pub fn blocks<'a>(text: &'a str, language: &'a str) -> impl Iterator<Item = &'a 
     text.split("```").filter_map(move |block| block.strip_prefix(language)?.strip_prefix('\n'))
 }
 
-/// The values that a reader copies from the output of `keygen` and `access`, each with its placeholder.
-fn values_in(output: &str) -> Vec<(String, String)> {
-    let (mut member, mut values) = (String::new(), Vec::new());
-    for (key, value) in output.lines().filter_map(|line| line.trim().split_once(": ")) {
-        let placeholder = match key {
-            "- name" => {
-                member = value.to_uppercase();
-                continue;
-            }
-            "publicKey" => format!("{member}_PUBLIC_KEY"),
-            "transportId" => format!("{member}_TRANSPORT_ID"),
-            "approverKey" => "APPROVER_KEY".to_owned(),
-            "apiToken" => "API_TOKEN".to_owned(),
-            "haltToken" => "HALT_TOKEN".to_owned(),
-            _ => continue,
-        };
-        values.push((placeholder, value.to_owned()));
-    }
-    values
-}
-
-/// Whether a table has a row with the same first five cells. The later ones, such as balance and age, change with time.
-fn has_row(table: &str, row: &str) -> bool {
-    let cells = |line: &str| Vec::from_iter(line.split_whitespace().take(5).map(str::to_owned));
-    table.lines().any(|line| cells(line) == cells(row))
+pub fn commands_in(script: &str) -> usize {
+    script.replace("\\\n", " ").split(['\n', ';', '|', '&']).filter(|it| !it.trim().is_empty()).count()
 }

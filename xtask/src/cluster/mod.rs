@@ -10,6 +10,7 @@ mod network;
 mod node;
 mod obstacle;
 mod plan;
+mod registry;
 mod volumes;
 
 use std::{
@@ -96,6 +97,11 @@ impl Cluster {
     pub fn import(&self, archive: &Path) -> Result<()> {
         node::import_image(&self.plan, archive)
             .with_context(|| format!("could not load {} into the node", archive.display()))
+    }
+
+    /// Serves one registry on this machine's loopback and on the node's. Returns its `HOST:PORT`.
+    pub fn serve_registry(&mut self, program: &Path) -> Result<String> {
+        registry::serve(&self.plan, &mut self.daemons, program)
     }
 
     /// Gives an image of the node another name.

@@ -1,12 +1,10 @@
 //! Prepares the scenario in which a stranger installs Igra from its packages, and follows the page for the first day.
 
-use std::{
-    fs,
-    path::{Path, PathBuf},
-};
+use std::path::{Path, PathBuf};
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Result, ensure};
 
+use super::{VERSION, push};
 use crate::{
     cluster::Cluster,
     places::{self, Places},
@@ -17,18 +15,19 @@ use crate::{
 
 /// Runs the scenario on a new cluster, with the packages in this folder.
 pub fn run(places: &Places, tools: &Tools, packages: &Path) -> Result<()> {
-    let advice = || format!("{} has no packages: cargo xtask package makes them", packages.display());
-    let packages = packages.canonicalize().with_context(advice)?;
-    let files = fs::read_dir(&packages)?.flatten().map(|file| file.path());
-    let images = Vec::from_iter(files.filter(|file| file.to_string_lossy().ends_with(".oci.tar")));
-    ensure!(images.len() == 2, advice());
-    let from_git = install_from_git(places)?;
-    let s3_server = Some(setup::provide_s3_server(places)?);
+    ensure!(
+        packages.join(format!("devnet-image-{VERSION}.oci.tar")).exists(),
+        "{} lacks packages: cargo xtask package --simnet makes them",
+        packages.display()
+    );
+    let (packages, from_git) = (packages.canonicalize()?, install_from_git(places)?);
     setup::provide_base_image(places)?;
-    let cluster = Cluster::up(places, tools, "test")?;
-    // This cluster can reach no registry.
-    images.iter().try_for_each(|image| cluster.import(image))?;
-    let stage = Stage { s3_server, ..Stage::bare(&cluster)? };
+    let program = setup::provide_registry(places)?;
+    let mut cluster = Cluster::up(places, tools, "test")?;
+    let registry = cluster.serve_registry(&program)? + "/igra";
+    push::prepare(places, &registry)?;
+    push::run(places, tools, &packages, &registry)?;
+    let stage = Stage { registry: Some(registry), ..Stage::bare(&cluster)? };
     let (packages, from_git) = (packages.to_string_lossy(), from_git.to_string_lossy());
     scenarios::run_on(places, tools, &cluster, &stage, &["first-day", &packages, &from_git])
 }

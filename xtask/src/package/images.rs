@@ -57,6 +57,11 @@ pub fn make(places: &Places) -> Result<Images> {
     Ok(images)
 }
 
+/// Builds the image of the simnet node from the binary of the last build.
+pub fn make_devnet(places: &Places) -> Result<Image> {
+    with_store(places, || image(places, "devnet", &["igra-devnet"]))
+}
+
 /// Makes the image of a release from a folder with the programs. `time` is in seconds since 1970.
 pub fn make_release(
     places: &Places,
@@ -85,9 +90,8 @@ fn with_store<T>(places: &Places, builds: impl FnOnce() -> Result<T>) -> Result<
     let store = ImageStore::of(places);
     // Only the archives are used.
     let names = output(&mut store.buildah(&["images", "--format", "{{.Name}}:{{.Tag}}"]))?;
-    for name in
-        names.split_whitespace().filter(|name| name.contains("/operator:") || name.contains("/signer:"))
-    {
+    let is_ours = |name: &&str| ["/operator:", "/signer:", "/devnet:"].iter().any(|part| name.contains(part));
+    for name in names.split_whitespace().filter(is_ours) {
         output(&mut store.buildah(&["rmi", "--force", name]))?;
     }
     store.tidy()?;

@@ -7,6 +7,7 @@ mod go_toolchain;
 mod kubernetes;
 mod packages;
 mod prometheus_operator;
+mod registry;
 mod rocksdb;
 mod ruff;
 mod rust_tools;
@@ -218,6 +219,24 @@ pub fn provide_prometheus_operator(places: &Places) -> Result<PathBuf> {
 pub fn provide_s3_server(places: &Places) -> Result<PathBuf> {
     let _lock = lock(places)?;
     seaweedfs::provide(places)
+}
+
+/// Installs skopeo, which copies images to a registry.
+///
+/// # Errors
+/// This user may not install packages.
+pub fn provide_skopeo(places: &Places) -> Result<()> {
+    let _lock = lock(places)?;
+    packages::install(places, &["skopeo"])
+}
+
+/// Fetches a container registry. Returns its program.
+///
+/// # Errors
+/// This machine has no Debian packages.
+pub fn provide_registry(places: &Places) -> Result<PathBuf> {
+    let _lock = lock(places)?;
+    registry::provide(places)
 }
 
 /// Installs Vault. Returns its program.

@@ -59,6 +59,7 @@ const PROGRAMS: &[(&str, &[&str])] = &[
     ("openssl", &["openssl"]),
     ("protobuf-compiler", &["protoc"]),
     ("runc", &["runc"]),
+    ("skopeo", &["skopeo"]),
     ("util-linux", &["nsenter"]),
 ];
 

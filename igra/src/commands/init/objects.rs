@@ -2,14 +2,14 @@
 
 use std::collections::BTreeMap;
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, ensure};
 use igra_config::HostPort;
 use igra_crds::{GroupPolicy, SignerGroup};
 use igra_group::Network;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
-use super::{FIRST_DAY_KAS, FIRST_MAX_KAS, Init};
+use super::{FIRST_DAY_KAS, FIRST_MAX_KAS, Init, manifests};
 use crate::keys::{Credentials, Joined, KeysAre, entries, secret_name, vault::Names};
 
 impl Init {
@@ -37,6 +37,14 @@ impl Init {
     }
 
     pub(super) fn group(&self, members: &[Joined]) -> Result<SignerGroup> {
+        let local = members.iter().filter(|member| member.keys != KeysAre::InAnotherCluster);
+        let local = Vec::from_iter(local.map(|member| member.entry.name.as_str()));
+        for name in self.node.iter().filter_map(|node| split(node).0) {
+            ensure!(
+                members.is_empty() || local.contains(&name),
+                "--node names {name}, which is no member in this cluster"
+            );
+        }
         let member = |Joined { entry, keys }: &Joined| {
             let mut member = json!({
                 "name": entry.name,
@@ -54,6 +62,10 @@ impl Init {
                 member["local"]["expose"] = json!({"nodePort": address.map(|address| address.port())});
             }
             let names = Names { namespace: &self.namespace, group: &self.name, member: &entry.name };
+            let nodes = self.own_nodes(&entry.name, &local)?;
+            if !nodes.is_empty() {
+                member["local"]["kaspaNode"] = json!({"endpoints": nodes});
+            }
             member["local"]["vault"] = json!(self.wrapping.choose(names, false)?);
             Ok(member)
         };
@@ -62,7 +74,7 @@ impl Init {
             "threshold": self.threshold,
             "members": members.iter().map(member).collect::<Result<Vec<_>>>()?,
             "policyRef": {"name": self.name},
-            "kaspaNode": {"endpoints": self.node},
+            "kaspaNode": {"endpoints": self.nodes_for(None)},
             "storage": {"size": self.storage, "accessMode": self.access_mode},
             "api": {"tokensSecretRef": {"name": self.tokens_name()}},
         });
@@ -83,11 +95,42 @@ impl Init {
             // A node on simnet makes blocks only when it is asked to.
             spec["depths"] = json!({"coin": 10, "deposit": 20, "settled": 20, "final": 200});
         }
+        if self.old.is_none() && self.nodes_for(None).is_empty() {
+            spec["kaspaNode"] = Value::Null;
+        }
+        if self.directory.dir.is_some() {
+            manifests::harden(&mut spec, &self.name, self.directory.bucket.as_deref());
+        }
         let spec = self.old.iter().fold(spec, |spec, old| old.settings_for(&spec));
         let mut group: SignerGroup = object(json!({"metadata": {"name": self.name}, "spec": spec}))?;
         group.spec.api.inherit_services.extend(self.succeeds.clone().filter(|_| self.inherit_service));
         Ok(group)
     }
+
+    /// Empty if the member uses the nodes of the group.
+    fn own_nodes(&self, member: &str, local: &[&str]) -> Result<Vec<String>> {
+        if self.node.is_empty() && self.directory.dir.is_some() {
+            let position = local.iter().take_while(|name| **name != member).count();
+            return Ok(vec![manifests::node_url(self.network(), &self.namespace, position)?]);
+        }
+        let own = self.nodes_for(Some(member));
+        ensure!(
+            !own.is_empty() || !self.nodes_for(None).is_empty() || self.old.is_some(),
+            "{member} has no Kaspa node: add --node {member}=grpc://HOST:PORT"
+        );
+        Ok(own)
+    }
+
+    fn nodes_for(&self, member: Option<&str>) -> Vec<String> {
+        let nodes = self.node.iter().map(|node| split(node));
+        nodes.filter(|(name, _)| *name == member).map(|(_, url)| url.to_owned()).collect()
+    }
+}
+
+/// The member and the URL of a `--node`.
+fn split(node: &str) -> (Option<&str>, &str) {
+    let named = node.split_once('=').filter(|(name, _)| !name.contains(':'));
+    named.map_or((None, node), |(name, url)| (Some(name), url))
 }
 
 /// Turns JSON into an object. A field that is misspelled here would be found by a test on a real API server.

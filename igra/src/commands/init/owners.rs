@@ -5,7 +5,7 @@
 use std::path::PathBuf;
 
 use anyhow::{Context, Result, bail, ensure};
-use igra_config::{Binding, Owners, SharedSettings, SignedPolicy};
+use igra_config::{Binding, Owners, PolicyFile, SharedSettings, SignedPolicy};
 use igra_crds::{
     GroupPolicy, SignerGroup,
     convert::{group_of, rules_of},
@@ -80,19 +80,10 @@ impl Init {
     }
 
     fn write_draft(&self, owners: &Owners, group: &SignerGroup, access: &Credentials) -> Result<()> {
-        let wallet = group_of(&group.spec).context("these arguments do not describe a valid group")?;
         let mut policy = self.first_policy(access)?;
         policy.metadata.namespace.clone_from(&group.metadata.namespace);
-        let rules = rules_of(&policy.spec)?;
-        let binding = Binding {
-            group: wallet.id(),
-            settings: SharedSettings::of(&wallet),
-            owners: owners.hash(),
-            serial: now(),
-            nodes: group_file::nodes_of(&group.spec),
-        };
+        let draft = draft(owners, group, &rules_of(&policy.spec)?)?;
         self.write_group(group)?;
-        let draft = SignedPolicy::new(binding, &rules, owners.clone());
         file::write(&self.policy_file(), &draft, Some(serde_yaml::to_value(policy)?))
     }
 
@@ -171,4 +162,17 @@ Next:
         }
         Ok(())
     }
+}
+
+/// The rules for this group, which no owner has signed yet.
+pub fn draft(owners: &Owners, group: &SignerGroup, rules: &PolicyFile) -> Result<SignedPolicy> {
+    let wallet = group_of(&group.spec).context("these arguments do not describe a valid group")?;
+    let binding = Binding {
+        group: wallet.id(),
+        settings: SharedSettings::of(&wallet),
+        owners: owners.hash(),
+        serial: now(),
+        nodes: group_file::nodes_of(&group.spec),
+    };
+    Ok(SignedPolicy::new(binding, rules, owners.clone()))
 }

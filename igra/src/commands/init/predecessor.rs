@@ -81,7 +81,9 @@ impl Predecessor {
         for member in members.iter_mut().filter(|member| member["local"].is_object()) {
             let namesake = json!(old.members.iter().find(|it| member["name"] == it.name.as_str()));
             for field in OF_A_MEMBER.into_iter().filter(|field| !namesake["local"][field].is_null()) {
-                member["local"][field] = namesake["local"][field].clone();
+                if member["local"][field].is_null() {
+                    member["local"][field] = namesake["local"][field].clone();
+                }
             }
         }
         let fits = |quorum: &u8| {

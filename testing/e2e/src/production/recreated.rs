@@ -14,7 +14,7 @@ const RECOVER: &str = "set -a; . ./s3.env; igra recover fund --from s3://backups
 pub async fn pays_nothing_forbidden(stage: &Stage) -> Result<String> {
     let (shell, payee) = (&Shell::new(stage, GROUP)?, &recipient::new_address());
     let _s3 = S3::start(&stage.environment, &shell.folder).await?;
-    follow_the_guide(shell, payee, false, |policy| policy + "  guardians: [desk]\n").await?;
+    follow_the_guide(shell, payee, false, |policy| policy).await?;
     let address = shell.run("kubectl get signergroup fund -n fund -o 'jsonpath={.status.address}'").await?;
     stage.node.fund(address.trim(), "100").await?;
     stage.node.mine(150).await?;
@@ -33,7 +33,10 @@ async fn play(shell: &Shell<'_>, payee: &str) -> Result<String> {
     ]
     .map(|(to, kas, id)| format!("igra pay {to} {kas} --id {id} --group fund"));
     shell.run(&paid).await?;
-    change_policy(shell, |spec| spec["destinations"]["allow"] = json!([payee, newcomer])).await?;
+    change_policy(shell, |spec| {
+        spec["destinations"] = json!({"allow": [payee, newcomer]});
+    })
+    .await?;
     // Two members are enough to block the payment, and too few to put its void on the chain.
     let key = event_key(Network::Simnet, "desk", "cancelled");
     for member in ["alpha", "beta"] {
@@ -106,7 +109,14 @@ async fn lose_disks(shell: &Shell<'_>) -> Result<()> {
 
 async fn recover(shell: &Shell<'_>) -> Result<()> {
     let recover = format!("{RECOVER} --yes");
-    shell.run("kubectl delete secret fund-tls -n fund").await?;
+    shell
+        .run(
+            r#"for file in crt key; do
+                 kubectl get secret fund-tls -n fund -o "jsonpath={.data.tls\.$file}" | base64 -d > tls.$file
+               done
+               kubectl delete secret fund-tls -n fund"#,
+        )
+        .await?;
     shell.refused(&recover, "first create the Secret fund-tls").await?;
     shell.run("kubectl create secret tls fund-tls -n fund --cert tls.crt --key tls.key").await?;
     for step in ["the timelock runs at", "repeat every cancel"] {

@@ -39,6 +39,8 @@ pub enum Need {
     Node,
     /// The stage's group, and its Kaspa node.
     Group,
+    /// The image of the simnet node, beside the signer's.
+    DevnetImage,
     Prometheus,
     PrometheusOperator,
     S3,
@@ -58,7 +60,7 @@ macro_rules! scenarios {
 pub const ALL: &[Scenario] = scenarios! {
     SMOKE, [Group], "a new installation is healthy" => basics::a_new_installation_is_healthy;
     SMOKE, [Group], "an event is paid and its coin found" => basics::an_event_is_paid;
-    CLUSTER, [Node], "the quick start with manifests" => quick_start::leads_to_a_payment;
+    CLUSTER, [DevnetImage], "the quick start" => quick_start::leads_to_a_payment;
     CLUSTER, [Node], "a first hour with igra" => first_hour::from_nothing_to_payouts;
     CLUSTER, [Node], "a kaspawallet pays under each sample policy" => sources::each_sample_pays;
     RECOVERY, [Node], "a list of 10 000 payments" => sources::a_long_list_arrives;

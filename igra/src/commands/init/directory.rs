@@ -1,0 +1,260 @@
+//! `igra init --dir`: creates the Secrets, and writes everything else into a Kustomize directory for the user to apply.
+
+use std::{
+    fs,
+    path::{Path, PathBuf},
+};
+
+use anyhow::{Context, Result, ensure};
+use clap::Args;
+use igra_config::Owners;
+use igra_crds::{SignerGroup, convert::group_of, role::Role};
+use igra_group::{Group, Network};
+use k8s_openapi::api::{apps::v1::Deployment, core::v1::Secret};
+use kube::{
+    Api,
+    api::{ListParams, PostParams},
+};
+use serde_json::json;
+
+use super::{
+    Init, create,
+    manifests::{CERTIFICATE_FILE, GROUP_FILE, KUSTOMIZATION, Manifests, Nodes, POLICY_FILE, SHOP},
+    owners::draft,
+};
+use crate::{
+    cluster::Cluster,
+    connect::hosts,
+    keys::{
+        Credentials,
+        companion::{CompanionSecret, Given},
+    },
+    policy::{Document, file, group_file},
+    terminal::{Output, Progress},
+};
+
+#[derive(Args, Debug)]
+pub struct DirectoryFlags {
+    /// Write the manifests into this directory, for `kubectl apply -k`, instead of creating the group
+    #[arg(long, value_name = "DIR", conflicts_with_all = ["succeeds", "policy"])]
+    pub dir: Option<PathBuf>,
+    /// With --dir: back up the payment history to this location
+    #[arg(long, value_name = "s3://BUCKET/PREFIX", requires_all = ["dir", "bucket_env"])]
+    pub bucket: Option<String>,
+    /// A file with the bucket's AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION, one NAME=VALUE per line
+    #[arg(long, value_name = "FILE", requires = "bucket")]
+    bucket_env: Option<PathBuf>,
+    /// The image of the simnet node [default: devnet, in the registry of the operator's signer image]
+    #[arg(long, value_name = "IMAGE", requires = "dir", conflicts_with = "node")]
+    simnet_image: Option<String>,
+}
+
+/// What the directory needs from outside. It is gathered before any key is created.
+pub struct Directory<'a> {
+    pub path: &'a Path,
+    nodes: Option<Nodes>,
+    has_cert_manager: bool,
+    for_backup: Given,
+}
+
+impl Init {
+    pub(super) async fn prepare_directory(&self, cluster: &Cluster) -> Result<Option<Directory<'_>>> {
+        let Some(path) = &self.directory.dir else { return Ok(None) };
+        let [dir, keys] = [path, &self.backup].map(|it| resolved(it));
+        ensure!(
+            !keys?.starts_with(dir?),
+            "the key backups would be inside {}, which is meant for Git: choose another --dir or --backup",
+            path.display()
+        );
+        ensure!(
+            path.join(GROUP_FILE).exists()
+                || !path.join(KUSTOMIZATION).exists() && !path.join(POLICY_FILE).exists(),
+            "{} already has other manifests: choose another --dir",
+            path.display()
+        );
+        let nodes = match (&self.directory.simnet_image, self.network()) {
+            _ if !self.node.is_empty() => None,
+            (Some(image), Network::Simnet) => Some(Nodes::Simnet { image: image.clone() }),
+            (None, Network::Simnet) => Some(Nodes::Simnet { image: simnet_image(cluster).await? }),
+            _ => Some(Nodes::Kaspad),
+        };
+        // An earlier run has decided who issues the certificate.
+        let has_cert_manager = match path.join(KUSTOMIZATION).exists() {
+            true => path.join(CERTIFICATE_FILE).exists(),
+            false => cluster.has_api("cert-manager.io").await?,
+        };
+        let for_backup = Given::variables(Role::Backup, self.directory.bucket_env.as_deref())?;
+        Ok(Some(Directory { path, nodes, has_cert_manager, for_backup }))
+    }
+
+    /// A file that exists stays as it is, because people edit and sign these files.
+    pub(super) async fn write_directory(
+        &self,
+        directory: Directory<'_>,
+        cluster: &Cluster,
+        (group, owners): (&SignerGroup, Option<&Owners>),
+        access: &Credentials,
+        progress: &Progress,
+    ) -> Result<()> {
+        let Directory { path, nodes, has_cert_manager, for_backup } = directory;
+        let key = access.approver()?.context("your approver key is missing")?.public_key();
+        let (name, has_faucet) = (self.approver_name(), matches!(nodes, Some(Nodes::Simnet { .. })));
+        let mut files = Manifests { group, approver: (&name, &key), nodes, has_cert_manager }.files()?;
+        if path.join(KUSTOMIZATION).exists() {
+            progress.warn(format!("{} was not changed: edit its files to change a setting", path.display()));
+            files.clear();
+        }
+        fs::create_dir_all(path).with_context(|| format!("could not create {}", path.display()))?;
+        for (name, text) in files.into_iter().filter(|(name, _)| !path.join(name).exists()) {
+            match owners.filter(|_| name == POLICY_FILE) {
+                Some(owners) => write_draft(&path.join(name), &text, owners, group)?,
+                None => crate::file::replace(&path.join(name), text.as_bytes())?,
+            }
+            progress.done(path.join(name).display().to_string());
+        }
+        let (written, wallet) = group_file::resource(&path.join(GROUP_FILE))?;
+        if !has_cert_manager {
+            provide_certificate(cluster, &written, progress).await?;
+        }
+        if self.directory.bucket.is_some() {
+            // The settings are those of the command line, so nobody else can have set them.
+            let mut secret = CompanionSecret::read(cluster, group, Role::Backup, for_backup).await?;
+            if secret.is_new() {
+                secret.allow_without_asking();
+            }
+            secret.write(progress).await?;
+        }
+        self.tell_next_steps(path, &wallet, owners.is_some(), has_faucet);
+        Ok(())
+    }
+
+    /// New manifests would replace the settings and the policy of a group that runs.
+    pub(super) fn tell_is_applied(&self, path: &Path, group: &SignerGroup) -> Result<()> {
+        let (file, running) = (path.join(GROUP_FILE), group_of(&group.spec).map(|it| it.id()));
+        let found = group_file::resource(&file).ok().filter(|(_, wallet)| Some(wallet.id()) == running);
+        let (_, wallet) = found.with_context(|| {
+            format!(
+                "{} does not describe the existing group {}, and --dir is only for a new one",
+                file.display(),
+                self.name
+            )
+        })?;
+        if !self.tell_address(path, &wallet) {
+            println!(
+                "To change the group, edit the files in {0}, and run: kubectl apply -k {0}",
+                path.display()
+            );
+        }
+        Ok(())
+    }
+
+    /// Returns whether that was the whole output.
+    fn tell_address(&self, path: &Path, wallet: &Group) -> bool {
+        let (id, address) = (wallet.id(), wallet.wallet().address().to_string());
+        match self.output {
+            Output::Json => println!(
+                "{}",
+                json!({"namespace": self.namespace, "group": self.name, "groupId": id, "address": address, "dir": path})
+            ),
+            Output::Text => println!("\nThe group's address: {address}\n"),
+        }
+        self.output == Output::Json
+    }
+
+    fn tell_next_steps(&self, path: &Path, wallet: &Group, has_owners: bool, has_faucet: bool) {
+        let (name, namespace, dir) = (&self.name, &self.namespace, path.display());
+        if self.tell_address(path, wallet) {
+            return;
+        }
+        let (policy, is_simnet) = (path.join(POLICY_FILE), self.network() == Network::Simnet);
+        let (policy, keys) = (policy.display(), self.backup.display());
+        let recipient = if is_simnet { SHOP.0 } else { "ADDRESS" };
+        let steps = [
+            Some(format!("Move the key backups in {keys} to safe offline locations.")),
+            (!has_faucet || has_owners).then(|| format!("Add your recipients and limits to {policy}.")),
+            has_owners.then(|| format!("Each owner signs the policy:\n   igra policy sign {policy} --key KEY")),
+            Some(format!("Read the files in {dir}, and apply them:\n   kubectl apply -k {dir}")),
+            has_owners
+                .then(|| format!("Tell the new members that this is the newest policy:\n   igra policy confirm {policy} --group {name}")),
+            Some(format!(
+                "Wait for the members, and for their Kaspa nodes:\n   kubectl wait signergroup {name} -n \
+                 {namespace} --for=condition=Ready --timeout 10m"
+            )),
+            (!is_simnet).then(|| format!("See what is missing for production:\n   igra check {name}")),
+            (!has_faucet).then(|| "Only then, send a small amount to the group's address.".to_owned()),
+            Some(format!("Pay:\n   igra pay {recipient} 1.5 --group {name}")),
+        ];
+        println!("Next:");
+        for (number, step) in (1..).zip(steps.into_iter().flatten()) {
+            println!("{number}. {step}");
+        }
+    }
+}
+
+impl Directory<'_> {
+    /// Fails if the directory describes another wallet.
+    pub fn check_is_for(&self, wallet: &Group) -> Result<()> {
+        let file = self.path.join(GROUP_FILE);
+        let found = file.exists().then(|| group_file::resource(&file)).transpose()?;
+        ensure!(
+            found.is_none_or(|(_, found)| wallet.id() == found.id()),
+            "{} describes a wallet with other keys: choose another --dir",
+            file.display()
+        );
+        Ok(())
+    }
+}
+
+/// The policy with an unsigned `spec.signed`, so that the owners need no further file.
+fn write_draft(path: &Path, text: &str, owners: &Owners, group: &SignerGroup) -> Result<()> {
+    let unsigned = tempfile::NamedTempFile::new()?;
+    fs::write(&unsigned, text)?;
+    let Document::Resource { yaml, rules, .. } = Document::read(unsigned.path())? else {
+        unreachable!("the template is a GroupPolicy");
+    };
+    file::write_like(unsigned.path(), path, &draft(owners, group, &rules)?, yaml)
+}
+
+/// Without cert-manager nothing would renew the certificate, so it does not expire.
+async fn provide_certificate(cluster: &Cluster, group: &SignerGroup, progress: &Progress) -> Result<()> {
+    let Some(name) = group.spec.api.tls_secret_ref.as_ref().map(|secret| &secret.name) else { return Ok(()) };
+    let made = rcgen::generate_simple_self_signed(hosts::all(group))?;
+    let (certificate, key) = (made.cert.pem(), made.signing_key.serialize_pem());
+    let secret: Secret = serde_json::from_value(json!({
+        "metadata": {"name": name},
+        "type": "kubernetes.io/tls",
+        "stringData": {"tls.crt": certificate, "tls.key": key},
+    }))?;
+    progress.done(match create(&cluster.api(), &secret, &PostParams::default()).await? {
+        true => {
+            format!("Secret {name}, with a self-signed certificate because the cluster has no cert-manager")
+        }
+        false => format!("the Secret {name} already exists"),
+    });
+    Ok(())
+}
+
+async fn simnet_image(cluster: &Cluster) -> Result<String> {
+    let operators = ListParams::default().labels("app.kubernetes.io/name=igra-operator");
+    let found = Api::<Deployment>::all(cluster.client.clone()).list(&operators).await;
+    let pods = found.into_iter().flatten().filter_map(|it| it.spec?.template.spec);
+    let mut arguments = pods.flat_map(|pod| pod.containers).flat_map(|it| it.args.unwrap_or_default());
+    arguments.find_map(|argument| beside_signer(argument.strip_prefix("--signer-image=")?)).context(
+        "could not find the image of the simnet node: specify it with --simnet-image, or a node with --node",
+    )
+}
+
+fn beside_signer(image: &str) -> Option<String> {
+    let (registry, tag) = image.split('@').next()?.rsplit_once("/signer:")?;
+    Some(format!("{registry}/devnet:{tag}"))
+}
+
+/// An absolute path without links, as far as it exists.
+fn resolved(path: &Path) -> Result<PathBuf> {
+    let path = std::path::absolute(path)?;
+    let resolve = |start: &Path| Some(start.canonicalize().ok()?.join(path.strip_prefix(start).ok()?));
+    Ok(path.ancestors().find_map(resolve).unwrap_or_else(|| path.clone()))
+}
+
+#[cfg(test)]
+mod tests;

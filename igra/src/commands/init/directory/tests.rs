@@ -1,0 +1,110 @@
+use clap::Parser;
+use igra_keys::Entry;
+use serde::Deserialize;
+use serde_yaml::{Deserializer, Value};
+
+use super::*;
+use crate::keys::{Joined, KeysAre};
+
+const SAMPLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../manifests/samples/production");
+const PRODUCTION: &str = "--network mainnet --dir production --bucket s3://BUCKET/igra --bucket-env s3.env";
+
+/// To update the sample, run this test with `UPDATE_SAMPLE=1`.
+#[test]
+fn the_production_sample_is_what_the_command_writes() {
+    let files = files_for(PRODUCTION, Some(Nodes::Kaspad)).unwrap();
+
+    for (name, text) in &files {
+        let file = Path::new(SAMPLE).join(name);
+        if std::env::var_os("UPDATE_SAMPLE").is_some() {
+            fs::write(&file, text).unwrap();
+        }
+        assert_eq!(&fs::read_to_string(file).unwrap(), text);
+    }
+    assert_eq!(fs::read_dir(SAMPLE).unwrap().count(), files.len());
+}
+
+#[test]
+fn each_members_url_leads_to_a_pod_and_port_of_the_nodes() {
+    let simnet = Nodes::Simnet { image: "localhost:5000/devnet:1".to_owned() };
+    for (network, nodes, last) in [("testnet-10", Nodes::Kaspad, 3), ("simnet", simnet, 0)] {
+        let files =
+            files_for(&format!("--network {network} --dir d --storage-class fast"), Some(nodes)).unwrap();
+
+        let (group, set) = (resource(&files, "SignerGroup"), resource(&files, "StatefulSet"));
+        let port =
+            set["spec"]["template"]["spec"]["containers"][0]["ports"][0]["containerPort"].as_u64().unwrap();
+        let url =
+            format!("grpc://kaspad-{last}.kaspad.{}:{port}", set["metadata"]["namespace"].as_str().unwrap());
+        assert_eq!(group["spec"]["members"][3]["local"]["kaspaNode"]["endpoints"][0], url);
+        assert_eq!(set["spec"]["replicas"], last + 1);
+        assert_eq!(set["spec"]["volumeClaimTemplates"][0]["spec"]["storageClassName"], "fast");
+        assert!(files.iter().all(|(_, text)| !text.contains("NODE_") && !text.contains("GROUP_")));
+    }
+}
+
+#[test]
+fn a_member_gets_its_own_nodes_and_the_others_the_shared_one() {
+    let flags = "--network simnet --dir d --node beta=grpc://b:1 --node beta=grpc://spare:1";
+    let group = resource(&files_for(&format!("{flags} --node grpc://all:1"), None).unwrap(), "SignerGroup");
+    let refusal = |flags: &str| files_for(flags, None).unwrap_err().to_string();
+
+    let nodes = group_file::nodes_of(&serde_yaml::from_value(group["spec"].clone()).unwrap());
+    let nodes = Vec::from_iter(nodes.into_values().map(|urls| Vec::from_iter(urls).join(" ")));
+    assert_eq!(nodes.iter().filter(|urls| *urls == "grpc://all:1").count(), 3);
+    assert!(nodes.contains(&"grpc://b:1 grpc://spare:1".to_owned()));
+    assert!(refusal(flags).contains("alpha has no Kaspa node"));
+    assert!(refusal(&format!("{flags} --node grpc://all:1 --node bta=grpc://b:1")).contains("bta"));
+    assert!(refusal("--network devnet --dir d").contains("--node"));
+}
+
+#[test]
+fn the_simnet_image_is_beside_the_signers() {
+    let image = beside_signer("localhost:5000/igra/signer:0.3.0@sha256:00");
+
+    assert_eq!(image.as_deref(), Some("localhost:5000/igra/devnet:0.3.0"));
+    assert_eq!(beside_signer("registry.example/ours:1"), None);
+}
+
+fn files_for(flags: &str, nodes: Option<Nodes>) -> Result<Vec<(&'static str, String)>> {
+    #[derive(Parser)]
+    struct Command {
+        #[command(flatten)]
+        init: Init,
+    }
+    let arguments = format!("igra --threshold 3 --members alpha,beta,gamma,delta {flags}");
+    let mut init = Command::parse_from(arguments.split(' ')).init;
+    (init.name, init.namespace) = ("treasury".to_owned(), "treasury".to_owned());
+    let members = init.members.iter().zip(KEYS).map(|(name, (public_key, transport_id))| {
+        let entry = json!({"name": name, "network": init.network(), "publicKey": public_key, "transportId": transport_id});
+        Joined { entry: serde_json::from_value::<Entry>(entry).unwrap(), keys: KeysAre::Here }
+    });
+    let mut group = init.group(&Vec::from_iter(members))?;
+    group.metadata.namespace = Some(init.namespace.clone());
+    Manifests { group: &group, approver: ("anna", ANNA), nodes, has_cert_manager: true }.files()
+}
+
+fn resource(files: &[(&str, String)], kind: &str) -> Value {
+    let documents = files.iter().flat_map(|(_, text)| Deserializer::from_str(text));
+    documents.map(|document| Value::deserialize(document).unwrap()).find(|it| it["kind"] == kind).unwrap()
+}
+
+const ANNA: &str = "e054ea3b5162fe2bb405af6fdccbb5223313fead77f24f067b19a9c7dc284515";
+const KEYS: [(&str, &str); 4] = [
+    (
+        "dda6fcb4697c52b9755b2ed2dacff1b12895ff309be5c5b9d89223f4742a7ed4",
+        "a67b321589c6083c8eecb738b0f7edf0ab4d2e6cf2ade4b1f5af864b5e3f8444",
+    ),
+    (
+        "d407af710ed011910c2d288cdd572a73723ab468b7158f49603505dc1f361bf4",
+        "09ee852f414be7173d0212d89dd5ec65bdfc50d6d05257a07cb1b15343b9a2a8",
+    ),
+    (
+        "ac21eb46a97717bb83a308744fb9a10e2f1fc8c5400a3d8b9916fb6c58b65703",
+        "fc561f1c5491464189e037f2131912cd258fa1ff3db9d3145f3904333a933af1",
+    ),
+    (
+        "a2ac1405c5dfa4e6af894e760b860cda6330594aed740bfd20499e5ebe616a96",
+        "58e3d933b0c75f448a2144badb664a8293343ec0b1525160788085c6700988a4",
+    ),
+];

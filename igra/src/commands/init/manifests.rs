@@ -1,0 +1,170 @@
+//! Renders the files of `igra init --dir`. These are pure functions.
+
+use anyhow::{Context, Result, bail};
+use igra_crds::{SignerGroup, convert::group_of};
+use igra_group::Network;
+use kube::ResourceExt;
+use serde_json::{Value, json};
+
+use super::{FIRST_DAY_KAS, FIRST_MAX_KAS};
+use crate::connect::hosts;
+
+pub const GROUP_FILE: &str = "group.yaml";
+pub const POLICY_FILE: &str = "policy.yaml";
+pub const KUSTOMIZATION: &str = "kustomization.yaml";
+pub const CERTIFICATE_FILE: &str = "certificate.yaml";
+/// The recipient that a first policy on simnet allows.
+pub const SHOP: (&str, &str) =
+    ("shop", "kaspasim:qznfp9k9c7t6kfj09uwl5zjyrlfradjy5x7ytqgfurtntkjlygp97za27qtcg");
+
+/// Everything that decides the files.
+pub struct Manifests<'a> {
+    pub group: &'a SignerGroup,
+    /// The name and the public key of the first approver.
+    pub approver: (&'a str, &'a str),
+    pub nodes: Option<Nodes>,
+    pub has_cert_manager: bool,
+}
+
+/// The Kaspa nodes that the directory runs.
+pub enum Nodes {
+    /// One for each local member.
+    Kaspad,
+    /// One for all, with a miner and a faucet.
+    Simnet { image: String },
+}
+
+/// The URL of the node that the directory runs for the local member at this position.
+pub fn node_url(network: Network, namespace: &str, position: usize) -> Result<String> {
+    let pod = if network == Network::Simnet { 0 } else { position };
+    Ok(format!("grpc://kaspad-{pod}.kaspad.{namespace}-kaspa:{}", port(network)?))
+}
+
+/// Adds what a production group needs beyond its members and its policy.
+pub fn harden(spec: &mut Value, name: &str, bucket: Option<&str>) {
+    let namespaces = |label: &str, value: &str| json!({"namespaceSelector": {"matchLabels": {label: value}}});
+    spec["api"]["tlsSecretRef"] = json!({"name": format!("{name}-tls")});
+    spec["networkPolicy"] = json!({
+        "apiFrom": [namespaces(hosts::CLIENT_LABEL, name)],
+        "metricsFrom": [namespaces("kubernetes.io/metadata.name", "monitoring")],
+    });
+    if let Some(bucket) = bucket {
+        spec["backup"] = json!({"to": bucket, "every": "1h", "keep": 48});
+    }
+}
+
+impl Manifests<'_> {
+    /// The name and the text of each file. The Kustomization comes last.
+    pub fn files(&self) -> Result<Vec<(&'static str, String)>> {
+        let mut files = vec![(GROUP_FILE, self.group()?), (POLICY_FILE, self.policy())];
+        if self.has_cert_manager {
+            let names = String::from_iter(hosts::all(self.group).iter().map(|name| format!("  - {name}\n")));
+            files.push((
+                CERTIFICATE_FILE,
+                self.fill(include_str!("manifests/certificate.yaml"), &[]) + &names,
+            ));
+        }
+        if let Some(nodes) = &self.nodes {
+            files.push(("kaspad.yaml", self.nodes(nodes)?));
+        }
+        let list = String::from_iter(files.iter().map(|(file, _)| format!("- {file}\n")));
+        files.push((KUSTOMIZATION, self.fill(include_str!("manifests/kustomization.yaml"), &[]) + &list));
+        Ok(files)
+    }
+
+    fn group(&self) -> Result<String> {
+        Ok(format!(
+            "# The wallet {}\n# Its network, threshold, depths and members' keys can never change.\n{}",
+            self.address()?,
+            serde_yaml::to_string(self.group)?
+        ))
+    }
+
+    fn policy(&self) -> String {
+        let ((name, key), (shop, address)) = (self.approver, SHOP);
+        let allow = match self.network() {
+            Network::Simnet => format!("allow:\n    - {address}\n    names:\n      {shop}: {address}"),
+            _ => "allow: []".to_owned(),
+        };
+        let values = [
+            ("allow: []", allow.as_str()),
+            ("MAX_KAS", FIRST_MAX_KAS),
+            ("DAY_KAS", FIRST_DAY_KAS),
+            ("APPROVER_NAME", name),
+            ("APPROVER_KEY", key),
+        ];
+        self.fill(include_str!("manifests/policy.yaml"), &values)
+    }
+
+    fn nodes(&self, nodes: &Nodes) -> Result<String> {
+        let (spec, is_mainnet) = (&self.group.spec, self.network() == Network::Mainnet);
+        let (title, container, count, storage, image) = match nodes {
+            Nodes::Kaspad => (
+                "A Kaspa node for each member. The first sync takes hours, and seven days of full blocks need 1.6 TB.",
+                include_str!("manifests/kaspad.yaml"),
+                spec.members.iter().filter(|member| member.local.is_some()).count(),
+                if is_mainnet { "2Ti" } else { "300Gi" },
+                "",
+            ),
+            Nodes::Simnet { image } => (
+                "A private Kaspa network for trials, whose funds have no value.",
+                include_str!("manifests/simnet.yaml"),
+                1,
+                spec.storage.size.as_str(),
+                image.as_str(),
+            ),
+        };
+        let (requests, network) = match is_mainnet {
+            true => (r#"{cpu: "8", memory: 16Gi}"#, ""),
+            false => (r#"{cpu: "2", memory: 8Gi}"#, "        - --testnet\n        - --netsuffix=10\n"),
+        };
+        // The cluster then chooses the user, or the storage class.
+        let has_assigned_users = spec.pod.as_ref().is_some_and(|pod| pod.security_context.is_some());
+        let class = spec.storage.storage_class_name.as_deref();
+        let mode = spec.storage.access_mode.to_string();
+        let is_wanted = |line: &&str| {
+            !(has_assigned_users && line.contains("NODE_USER")
+                || class.is_none() && line.contains("NODE_CLASS"))
+        };
+        let template = format!("# {title}\n{}{container}", include_str!("manifests/nodes.yaml"));
+        let (port, count, address) = (port(self.network())?.to_string(), count.to_string(), self.address()?);
+        let values = [
+            ("NODE_PORT", port.as_str()),
+            ("NODE_COUNT", &count),
+            ("NODE_CLASS", class.unwrap_or_default()),
+            ("NODE_STORAGE", storage),
+            ("NODE_MODE", &mode),
+            ("NODE_USER", "65532"),
+            ("NODE_REQUESTS", requests),
+            ("NODE_NETWORK\n", network),
+            ("NODE_IMAGE", image),
+            // The project does not own that domain.
+            ("NODE_PULL", if image.starts_with("igra.dev/") { "Never" } else { "IfNotPresent" }),
+            ("GROUP_ADDRESS", &address),
+        ];
+        Ok(self.fill(&String::from_iter(template.split_inclusive('\n').filter(is_wanted)), &values))
+    }
+
+    fn fill(&self, template: &str, values: &[(&str, &str)]) -> String {
+        let text = template.replace("GROUP_NAMESPACE", &self.group.namespace().unwrap_or_default());
+        let text = text.replace("GROUP_NAME", &self.group.name_any());
+        values.iter().fold(text, |text, (placeholder, value)| text.replace(placeholder, value))
+    }
+
+    fn network(&self) -> Network {
+        igra_crds::convert::wallet::network(self.group.spec.network)
+    }
+
+    fn address(&self) -> Result<String> {
+        Ok(group_of(&self.group.spec).context("the group is not valid")?.wallet().address().to_string())
+    }
+}
+
+fn port(network: Network) -> Result<u16> {
+    match network {
+        Network::Mainnet => Ok(16_110),
+        Network::Testnet10 => Ok(16_210),
+        Network::Simnet => Ok(16_510),
+        other => bail!("{other} has no public peers: specify its Kaspa node with --node"),
+    }
+}

@@ -1,0 +1,75 @@
+# The nodes have their own namespace, so that they stay apart from the keys, and outlive the group.
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: GROUP_NAMESPACE-kaspa
+  labels: {pod-security.kubernetes.io/enforce: restricted}
+---
+# A Kaspa node's gRPC port has no authentication.
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {name: kaspad, namespace: GROUP_NAMESPACE-kaspa}
+spec:
+  podSelector: {}
+  ingress:
+  - from:
+    - namespaceSelector:
+        matchLabels: {kubernetes.io/metadata.name: GROUP_NAMESPACE}
+---
+apiVersion: v1
+kind: Service
+metadata: {name: kaspad, namespace: GROUP_NAMESPACE-kaspa}
+spec:
+  clusterIP: None
+  selector: {app.kubernetes.io/name: kaspad}
+  ports:
+  - {name: grpc, port: NODE_PORT}
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata: {name: kaspad, namespace: GROUP_NAMESPACE-kaspa}
+spec:
+  replicas: NODE_COUNT
+  podManagementPolicy: Parallel
+  serviceName: kaspad
+  selector:
+    matchLabels: {app.kubernetes.io/name: kaspad}
+  # You cannot change the size here after you have applied this file.
+  volumeClaimTemplates:
+  - metadata: {name: data}
+    spec:
+      accessModes: [NODE_MODE]
+      storageClassName: NODE_CLASS
+      resources:
+        requests: {storage: NODE_STORAGE}
+  template:
+    metadata:
+      labels: {app.kubernetes.io/name: kaspad}
+    spec:
+      automountServiceAccountToken: false
+      # Otherwise the Service would set KASPAD_… variables, and kaspad reads such variables as settings.
+      enableServiceLinks: false
+      terminationGracePeriodSeconds: 120
+      topologySpreadConstraints:
+      - maxSkew: 1
+        topologyKey: kubernetes.io/hostname
+        whenUnsatisfiable: ScheduleAnyway
+        labelSelector:
+          matchLabels: {app.kubernetes.io/name: kaspad}
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: NODE_USER
+        fsGroup: NODE_USER
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: {type: RuntimeDefault}
+      containers:
+      - name: kaspad
+        securityContext:
+          allowPrivilegeEscalation: false
+          capabilities: {drop: [ALL]}
+        volumeMounts:
+        - {name: data, mountPath: /data}
+        ports:
+        - {name: grpc, containerPort: NODE_PORT}
+        readinessProbe:
+          tcpSocket: {port: grpc}
