@@ -4,6 +4,7 @@ pub mod admin_commands;
 pub mod allowed;
 pub mod binding;
 pub mod cluster_group;
+pub mod connection;
 pub mod exec;
 pub mod group_view;
 pub mod hosts;

@@ -143,6 +143,7 @@ impl Demo {
             prometheus_operator: None,
             s3_server: None,
             vault: None,
+            registry: None,
             service_account_key: None,
         };
         say(format!(
@@ -174,6 +175,7 @@ impl Demo {
             prometheus_operator: None,
             s3_server: None,
             vault: None,
+            registry: None,
             service_account_key: None,
         };
         scenarios::run(places, &tools, &stage, &self.arguments())

@@ -2,6 +2,7 @@
 
 import json
 from decimal import Decimal, localcontext
+from tempfile import NamedTemporaryFile
 from typing import Any
 
 from fakes import APPROVER, GROUP, ROOT, TOKEN, VECTORS, WALLETS, GroupTest, group_of
@@ -15,6 +16,26 @@ class OfflineTest(GroupTest):
         for wallet in filter(lambda wallet: wallet["scheme"] == "schnorr", WALLETS):
             derived = [group_of(wallet).deposit_address(it["account"]) for it in wallet["accounts"]]
             self.assertEqual(derived, [it["address"] for it in wallet["accounts"]], wallet["name"])
+
+    def test_a_connection_file_is_read_and_its_mistakes_are_named(self) -> None:
+        sample = ROOT / "docs/examples/connection.json"
+        file = json.loads(sample.read_text())
+        client = Client.from_file(sample)
+        self.assertEqual((client.group.id, client.source), (file["groupId"], "desk"))
+
+        cases = [
+            ("only the format 1", json.dumps(file | {"format": 2})),
+            ("has no 'quorum'", json.dumps({name: value for name, value in file.items() if name != "quorum"})),
+            ("do not give the address", json.dumps(file | {"publicKeys": file["publicKeys"][:2]})),
+            ("wrong type", json.dumps(file | {"approver": "hunter2"})),
+            ("not JSON", "hunter2"),
+        ]
+        for words, text in cases:
+            with NamedTemporaryFile("w", encoding="utf-8-sig") as changed:
+                print(text, file=changed, flush=True)
+                with self.assertRaisesRegex(ValueError, words) as raised:
+                    Client.from_file(changed.name)
+            self.assertNotIn("hunter2", str(raised.exception))
 
     def test_the_keys_of_a_sorted_wallet_may_be_in_any_order(self) -> None:
         group = group_of(WALLETS[0], public_keys=GROUP.public_keys[::-1])

@@ -4,6 +4,7 @@ import { agreedPage } from "./agreed-feed.js";
 import { agreedPayment, checkedQuorum, membersNeeded } from "./agreement.js";
 import { checkAccount, checkAmount, checkTime } from "./amounts.js";
 import { sendCancel } from "./cancel.js";
+import { readConnection } from "./connection.js";
 import { OutcomeUnknown, Refused, Unavailable, Voided } from "./errors.js";
 import { pages, trustedPage } from "./feeds.js";
 import type { Group } from "./group.js";
@@ -89,6 +90,12 @@ export class Client {
     this.#source = source;
     this.#approvers = [...approvers];
     this.#timeoutMs = checkTimeout(timeoutMs);
+  }
+
+  /** Reads the connection file that `igra token new --out` writes. `options` override those of the file. */
+  static fromFile(path: string | URL, options: ClientOptions = {}): Client {
+    const connection = readConnection(path);
+    return new Client(connection.group, connection.urls, { ...connection.options, ...options });
   }
 
   /** Signs a payment request, and returns once a member has accepted it. The group pays each id at most once. */

@@ -1,6 +1,9 @@
 // Tests addresses, signatures and amounts against the frozen vectors, and the checks of arguments.
 
 import assert from "node:assert/strict";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { test } from "node:test";
 import { inspect } from "node:util";
 
@@ -12,6 +15,22 @@ test("deposit addresses are those of the vectors", () => {
   for (const wallet of WALLETS.filter((wallet) => wallet.scheme === "schnorr")) {
     for (const { account, address } of wallet.accounts) assert.equal(groupOf(wallet).depositAddress(account), address);
   }
+});
+
+test("a connection file is read, and its mistakes are named", (context) => {
+  const file = read<Record<string, unknown>>("docs/examples/connection.json");
+  const folder = mkdtempSync(join(tmpdir(), "igra-"));
+  context.after(() => rmSync(folder, { recursive: true }));
+  const open = (text: string) => {
+    writeFileSync(join(folder, "shop.json"), `\ufeff${text}`);
+    return Client.fromFile(join(folder, "shop.json"));
+  };
+
+  assert.equal(open(JSON.stringify(file)).group.id, file.groupId);
+  assert.throws(() => open(JSON.stringify({ ...file, format: 2 })), /only the format 1/);
+  assert.throws(() => open(JSON.stringify({ ...file, quorum: undefined })), /has no quorum/);
+  assert.throws(() => open(JSON.stringify({ ...file, threshold: 3 })), /do not give the address/);
+  assert.throws(() => open("hunter2"), /`: it is not JSON$/);
 });
 
 test("the keys of a sorted wallet may be in any order", () => {

@@ -23,11 +23,9 @@ from typing import Any, Literal, NamedTuple
 from urllib.parse import quote
 
 from igra_client import (
-    Approver,
     Client,
     FeedGap,
     FeedPage,
-    Group,
     IgraError,
     Item,
     Notice,
@@ -503,21 +501,11 @@ def require_balanced(difference: int | None) -> None:
 
 
 def connect(create: bool = False) -> Exchange:
-    """docs/guides/connect-an-application.md#create-credentials-for-your-application lists the variables."""
-    try:
-        env = os.environ
-        group = Group(
-            network=env["NETWORK"],
-            threshold=int(env["THRESHOLD"]),
-            public_keys=env["PUBLIC_KEYS"].split(),
-            address=env["GROUP_ADDRESS"],
-        )
-        with open(env["KEY"], "rb") as pem:
-            key = Approver.from_pem(env["APPROVER"], pem.read())
-        client = Client(group, env["API"].split(), token=env["TOKEN"], source=env["SOURCE"], approvers=[key])
-    except KeyError as name:
-        raise ValueError(f"set the environment variable {name}") from None
-    return Exchange(client, env["SOURCE"], create=create)
+    """IGRA_CONNECTION names the file from `igra token new --out`."""
+    client = Client.from_file(os.environ.get("IGRA_CONNECTION", "shop.json"))
+    if client.source is None:
+        raise ValueError("the connection file needs a token with the role submit")
+    return Exchange(client, client.source, create=create)
 
 
 def run(since: int | None, accept_unknown_until: int | None) -> None:

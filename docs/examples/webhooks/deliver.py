@@ -16,7 +16,7 @@ from http.client import HTTPConnection, HTTPException, HTTPSConnection
 from pathlib import Path
 from urllib.parse import urlsplit
 
-from igra_client import Client, FeedGap, FeedPage, Group, IgraError, Item, Unavailable
+from igra_client import Client, FeedGap, FeedPage, IgraError, Item, Unavailable
 
 HEADERS = {"content-type": "application/json", "user-agent": "igra-webhooks/1"}
 TLS = ssl.create_default_context()
@@ -75,13 +75,7 @@ def post(url: str, body: str, headers: dict[str, str]) -> int:
 
 def main(cursor: Path, since: int | None, accept_unknown_until: int | None) -> None:
     env = os.environ
-    group = Group(
-        network=env["NETWORK"],
-        threshold=int(env["THRESHOLD"]),
-        public_keys=env["PUBLIC_KEYS"].split(),
-        address=env["GROUP_ADDRESS"],
-    )
-    client = Client(group, env["API"].split(), token=env["TOKEN"])
+    client = Client.from_file(env["IGRA_CONNECTION"])
     url, secret = env["WEBHOOK_URL"], base64.b64decode(env["WEBHOOK_SECRET"].removeprefix("whsec_"))
     if not url.startswith(("http://", "https://")) or len(secret) < 24:
         sys.exit("WEBHOOK_URL must be an http(s) URL, and WEBHOOK_SECRET must have at least 24 bytes in base64")

@@ -31,7 +31,7 @@ const FREEZE: &str = "A guardian can stop the whole group through any member wit
 #[derive(Args, Debug)]
 pub struct Halt {
     /// The group, instead of --group
-    #[arg(value_name = "GROUP", conflicts_with_all = ["group", "url"])]
+    #[arg(value_name = "GROUP", conflicts_with_all = ["group", "direct"])]
     name: Option<String>,
     /// The reason for the halt; it is recorded permanently, prefixed with the name of your token
     #[arg(long, value_name = "TEXT")]

@@ -72,7 +72,7 @@ pub struct Pay {
     #[command(flatten)]
     list: lists::Options,
     /// Print a signed PaymentRequest for kubectl or Git, and send nothing
-    #[arg(long, conflicts_with_all = ["file", "url"])]
+    #[arg(long, conflicts_with_all = ["file", "direct"])]
     manifest: bool,
     /// With --manifest: how long the PaymentRequest stays valid, counted from now
     #[arg(long, value_name = "TIME", default_value = "7d", requires = "manifest", conflicts_with = "file")]

@@ -41,7 +41,7 @@ pub struct Status {
     #[arg(value_name = "GROUP", conflicts_with = "group")]
     name: Option<String>,
     /// Show every health check of this member, and what it waits for
-    #[arg(long, value_name = "NAME", conflicts_with = "url")]
+    #[arg(long, value_name = "NAME", conflicts_with = "direct")]
     member: Option<String>,
     #[arg(long, value_enum, default_value_t)]
     output: Output,

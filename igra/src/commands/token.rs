@@ -1,5 +1,6 @@
 //! `igra token`: lists, adds and removes the tokens of a group's API.
 
+mod application;
 mod companion;
 
 use std::{
@@ -24,7 +25,7 @@ use crate::{
 };
 
 pub const EXAMPLES: &str = "Examples:
-  igra token new shop --role submit,read
+  igra token new shop --role submit,read --out shop.json
   igra token companion backup --env-file s3.env
   igra token add bo.yaml
   igra token list
@@ -44,13 +45,15 @@ pub struct Token {
 
 #[derive(Debug, Subcommand)]
 enum Action {
-    /// Create a token for an application and print it. The token is not stored, so it cannot be shown again.
+    /// Create a token for an application, and print it or write a connection file. It cannot be shown again.
     New {
         /// The name of the application, as it appears in logs and records
         name: String,
         /// The token's roles, separated by commas
         #[arg(long, value_enum, value_name = "ROLE", value_delimiter = ',', required = true)]
         role: Vec<MayDo>,
+        #[command(flatten)]
+        application: application::Application,
     },
     /// Create or update the Secret of a backup, relayer, forwarder or refill job that the SignerGroup declares.
     Companion(companion::Companion),
@@ -92,11 +95,14 @@ impl Token {
         let (tokens, progress) = (Tokens::read(&cluster, &group), Progress::new());
         match self.action {
             Action::Companion(companion) => companion.run(&cluster, &group).await?,
-            Action::New { name, role } => {
+            Action::New { name, role, application } => {
                 let mut tokens = tokens.await?;
                 let name = checked(name)?;
-                let token = new_token();
                 let roles = Vec::from_iter(role.into_iter().map(Role::from));
+                if let Some(file) = &application.out {
+                    return application.write(file, (&name, &roles), (&cluster, &group), tokens).await;
+                }
+                let token = new_token();
                 tokens.file.add(&token_entry(&name, TokenHash::of(token.as_bytes()), &roles))?;
                 tokens.write().await?;
                 std::println!("{}", *token);

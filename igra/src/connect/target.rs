@@ -18,7 +18,7 @@ use crate::{
 
 /// Where the members of a group are: in a cluster, or at URLs.
 #[derive(Args, Debug)]
-#[command(next_help_heading = "Where the group is", mut_arg("url", |url| url.conflicts_with_all(["namespace", "context"])))]
+#[command(next_help_heading = "Where the group is", mut_group("direct", |flags| flags.conflicts_with_all(["namespace", "context"])))]
 pub struct Target {
     /// The name of the group [default: the only group]
     #[arg(long, value_name = "NAME")]

@@ -1,6 +1,6 @@
 //! Reaches members without Kubernetes: each at a URL of its own, or all behind one load balancer.
 
-use std::{path::PathBuf, str::FromStr};
+use std::{path::PathBuf, str::FromStr, sync::Arc};
 
 use anyhow::{Context, Result, ensure};
 use clap::Args;
@@ -12,7 +12,11 @@ use igra_api::{
 };
 
 use crate::{
-    connect::{allowed::Allowed, signer::Signer},
+    connect::{
+        allowed::Allowed,
+        connection::{Connection, Member},
+        signer::Signer,
+    },
     keys::Credentials,
     payments::Wallet,
     terminal::Progress,
@@ -25,8 +29,11 @@ const PROBES: usize = 8;
 pub struct UrlFlags {
     /// Without Kubernetes: the API of a member, as https://HOST or NAME=https://HOST:PORT/PREFIX. Repeat it for each
     /// member, or pass the URL of one load balancer in front of all members
-    #[arg(long, value_name = "[NAME=]URL")]
-    pub url: Vec<MemberUrl>,
+    #[arg(long, value_name = "[NAME=]URL", group = "direct")]
+    url: Vec<MemberUrl>,
+    /// Without Kubernetes: an application's connection file, which has the URLs and the credentials
+    #[arg(long, value_name = "FILE", value_parser = Connection::argument, group = "direct", conflicts_with = "access")]
+    pub connection: Option<Arc<Connection>>,
     /// Without Kubernetes: the directory with your api.token, halt.token and approver.key, whichever the command needs
     #[arg(long, value_name = "DIR", requires = "url")]
     access: Option<PathBuf>,
@@ -47,18 +54,31 @@ pub struct CompanionUrlFlags {
 
 #[derive(Clone, Debug)]
 pub struct MemberUrl {
-    name: Option<String>,
+    pub name: Option<String>,
     pub url: Url,
-    as_given: String,
+    pub as_given: String,
 }
 
 impl UrlFlags {
     pub fn are_given(&self) -> bool {
-        !self.url.is_empty()
+        !self.url.is_empty() || self.connection.is_some()
+    }
+
+    pub fn all(&self) -> Vec<MemberUrl> {
+        let Some(connection) = &self.connection else { return self.url.clone() };
+        let of_member = |Member { name, url }: &Member| MemberUrl {
+            name: Some(name.clone()),
+            url: url.parse::<Url>().expect("the file was checked").trusting(connection.ca.clone()),
+            as_given: url.clone(),
+        };
+        connection.members.iter().map(of_member).collect()
     }
 
     pub fn access(&self) -> Option<Credentials> {
-        self.access.clone().map(|folder| Credentials { folder })
+        self.access
+            .clone()
+            .map(Credentials::in_folder)
+            .or_else(|| self.connection.clone().map(Credentials::of))
     }
 
     /// The token that reads and submits, if there is one.
@@ -77,7 +97,7 @@ impl UrlFlags {
                 return members.iter().map(signer).collect();
             }
         }
-        self.url.iter().map(|it| Signer::at(&it.url, it.name.as_deref(), token.clone())).collect()
+        self.all().iter().map(|it| Signer::at(&it.url, it.name.as_deref(), token.clone())).collect()
     }
 
     /// The members that answer, those that do not, and their wallet. Fails if none answers, or if they belong to different
@@ -98,6 +118,10 @@ impl UrlFlags {
             }));
         };
         let (first, wallet) = (first.member.clone(), Wallet { network, group });
+        ensure!(
+            self.connection.iter().all(|it| (it.network, it.group_id) == (network, group)),
+            "{first} is a member of another group than that of the connection file"
+        );
         let (mut present, mut silent) = (Vec::new(), Vec::new());
         for (mut signer, identity) in all.into_iter().zip(identities) {
             match identity {
@@ -107,7 +131,7 @@ impl UrlFlags {
                         "{first} and {} are members of different groups",
                         signer.member
                     );
-                    let is_named = self.url.iter().any(|it| it.name.as_ref() == Some(&signer.member));
+                    let is_named = self.all().iter().any(|it| it.name.as_ref() == Some(&signer.member));
                     ensure!(
                         !is_named || identity.member == signer.member,
                         "the URL of {} leads to a member that calls itself {}",

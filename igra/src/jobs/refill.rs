@@ -32,7 +32,7 @@ pub async fn run(
     let sigterm = Sigterm::catch()?;
     let quorum = group.quorum().get().into();
     ensure!(
-        urls.url.len() >= quorum,
+        urls.all().len() >= quorum,
         "pass --url once for each member, and for at least {quorum}: behind one load balancer, a dishonest member \
          could pose as several"
     );

@@ -6,6 +6,7 @@ use std::{
     io::{ErrorKind, Write},
     os::unix::fs::{OpenOptionsExt, symlink},
     path::{Path, PathBuf},
+    sync::Arc,
 };
 
 use anyhow::{Context, Result, bail};
@@ -16,15 +17,20 @@ use igra_keys::{ApproverKey, KeyError, Secret, new_token};
 use kube::ResourceExt;
 use zeroize::Zeroizing;
 
-use crate::keys::{
-    passphrase::Passphrase,
-    personal::{self, KeyFile},
+use crate::{
+    connect::connection::Connection,
+    keys::{
+        passphrase::Passphrase,
+        personal::{self, KeyFile},
+    },
 };
 
 /// The files of one group.
 #[derive(Clone)]
 pub struct Credentials {
     pub folder: PathBuf,
+    /// An application has this in place of the files.
+    connection: Option<Arc<Connection>>,
 }
 
 const NAME: &str = "name";
@@ -46,7 +52,15 @@ impl Credentials {
                 symlink(old, &folder).with_context(|| format!("could not create {}", folder.display()))?;
             }
         }
-        Ok(Self { folder })
+        Ok(Self::in_folder(folder))
+    }
+
+    pub fn in_folder(folder: PathBuf) -> Self {
+        Self { folder, connection: None }
+    }
+
+    pub fn of(connection: Arc<Connection>) -> Self {
+        Self { folder: connection.file.clone(), connection: Some(connection) }
     }
 
     /// Makes what is missing, also an administrator's token for each of these members.
@@ -111,6 +125,9 @@ impl Credentials {
 
     /// The key with which this person approves payments, if there is one.
     pub fn approver(&self) -> Result<Option<ApproverKey>> {
+        if let Some(connection) = &self.connection {
+            return connection.key();
+        }
         let file = self.folder.join(APPROVER_KEY);
         if !file.exists() {
             return Ok(None);
@@ -136,6 +153,9 @@ impl Credentials {
     }
 
     fn read(&self, name: &str, flag: &str) -> Result<Zeroizing<String>> {
+        if let Some(connection) = self.connection.as_ref().filter(|_| [TOKEN, HALT_TOKEN].contains(&name)) {
+            return Ok(connection.token.clone());
+        }
         let file = self.folder.join(name);
         match fs::read(&file).map(Zeroizing::new) {
             Ok(bytes) => Ok(Zeroizing::new(igra_config::text::decode(&bytes).trim().to_owned())),

@@ -66,8 +66,9 @@ pub fn quoted(text: &str) -> String {
 
 /// Fails if one member could respond at two URLs, or in the name of others behind a load balancer.
 pub async fn check_separate(urls: &UrlFlags) -> Result<()> {
-    for (place, url) in urls.url.iter().map(|it| &it.url).enumerate() {
-        ensure!(urls.url[..place].iter().all(|it| it.url != *url), "{NEEDS_OWN_URL}: {url} is given twice");
+    let urls = urls.all();
+    for (place, url) in urls.iter().map(|it| &it.url).enumerate() {
+        ensure!(urls[..place].iter().all(|it| it.url != *url), "{NEEDS_OWN_URL}: {url} is given twice");
         ensure!(Client::members_at(url).await.len() <= 1, "{NEEDS_OWN_URL}: {url} leads to several members");
     }
     Ok(())
@@ -75,7 +76,7 @@ pub async fn check_separate(urls: &UrlFlags) -> Result<()> {
 
 /// The same check for a caller that continues with the other URLs. Returns for each URL why it must not be used.
 pub async fn shared_urls(urls: &UrlFlags, patience: Duration) -> Vec<Option<String>> {
-    let urls = Vec::from_iter(urls.url.iter().map(|it| &it.url));
+    let urls = Vec::from_iter(urls.all().into_iter().map(|it| it.url));
     let found = join_all(urls.iter().map(|url| timeout(patience, Client::members_at(url)))).await;
     let cause = |place: usize| {
         let fault = match &found[place] {

@@ -27,7 +27,7 @@ pub struct PayerFlags {
     #[arg(long, value_name = "NAME")]
     source: Option<String>,
     /// Without Kubernetes: the signers' policy.yaml
-    #[arg(long, value_name = "FILE", requires = "url")]
+    #[arg(long, value_name = "FILE", requires = "direct")]
     policy: Option<PathBuf>,
     #[command(flatten)]
     pub key_file: KeyFile,
@@ -43,7 +43,7 @@ pub struct Payer {
     pub signers: Vec<Signer>,
     /// The number of members in the cluster or at the URLs, also those that do not answer.
     pub members: usize,
-    /// How many members may lie, according to the SignerGroup. 0 without Kubernetes.
+    /// How many members may lie, according to the SignerGroup or the connection file. 0 without either.
     liars: u8,
     pub group: String,
     /// `None` without Kubernetes.
@@ -58,13 +58,16 @@ impl PayerFlags {
     }
 
     pub async fn open(&self) -> Result<Payer> {
-        let mut payer = match &self.policy {
-            None if !self.target.urls.are_given() => self.on_kubernetes().await?,
-            None => anyhow::bail!("--url needs --policy with the signers' policy.yaml"),
-            Some(file) => {
+        let mut payer = match (&self.policy, &self.target.urls.connection) {
+            (Some(file), _) => {
                 self.at_urls(Rules { name: file.display().to_string(), policy: PolicyFile::load(file)? })
                     .await?
             }
+            (None, Some(connection)) => self.at_urls(Rules::of_connection(connection)?).await?,
+            (None, None) if self.target.urls.are_given() => {
+                anyhow::bail!("--url needs --policy with the signers' policy.yaml")
+            }
+            (None, None) => self.on_kubernetes().await?,
         };
         payer.check_names().await;
         Ok(payer)
@@ -100,7 +103,8 @@ impl PayerFlags {
         let (signers, silent, wallet) = self.target.urls.identify().await?;
         let name = self.target.group.clone().unwrap_or_else(|| wallet.group.to_string()[..8].to_owned());
         let members = signers.len() + silent.len();
-        Ok(Payer { wallet, rules, source, signers, members, liars: 0, group: name, namespace: None })
+        let liars = self.target.urls.connection.as_ref().map_or(Ok(0), |connection| connection.liars())?;
+        Ok(Payer { wallet, rules, source, signers, members, liars, group: name, namespace: None })
     }
 }
 

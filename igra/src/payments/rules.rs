@@ -1,6 +1,7 @@
 //! Compares payments with the rules of a policy before they are sent, so that a mistake is found at once and in all
 //! lines of a list. The signers check everything again.
 
+use anyhow::{Result, bail};
 use igra_config::{ApiSource, PolicyFile, VolumeRule};
 use igra_crds::{
     GroupPolicySpec,
@@ -8,6 +9,9 @@ use igra_crds::{
 };
 use igra_group::{ReserveRule, Sompi};
 use igra_tx::SMALLEST_PAYMENT;
+use serde_json::json;
+
+use crate::connect::connection::Connection;
 
 /// A policy from a GroupPolicy or from a file.
 pub struct Rules {
@@ -20,6 +24,22 @@ impl Rules {
     /// Members keep paying while the operator refuses a change of their policy, so a mistake in it is no error here.
     pub fn of_resource(name: &str, spec: &GroupPolicySpec) -> Self {
         Self { name: name.to_owned(), policy: readable_rules(spec, None, &mut Problems::default()) }
+    }
+
+    /// A connection file knows its source and its key. Only the members can say what the policy forbids.
+    pub fn of_connection(connection: &Connection) -> Result<Self> {
+        let file = connection.file.display().to_string();
+        let (Some(source), Some(approver), Some(key)) =
+            (&connection.source, &connection.approver, connection.key()?)
+        else {
+            bail!("{file} has no source or no key: it needs a token with the role submit");
+        };
+        let spec = json!({
+            "destinations": {"anyone": true},
+            "approvers": [{"name": approver.name, "scheme": "ed25519", "publicKey": key.public_key()}],
+            "sources": [{"name": source, "api": {"approvers": [approver.name], "approvals": 1}}],
+        });
+        Ok(Self::of_resource(&file, &serde_json::from_value(spec)?))
     }
 
     /// The rules as they apply to the source that the user has named. The source that a reserve implies has its own key
@@ -101,7 +121,6 @@ impl Rules {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use serde_json::json;
 
     #[test]
     fn a_listed_reserve_has_no_maximum_and_a_former_one_is_not_paid() {

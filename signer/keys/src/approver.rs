@@ -2,8 +2,9 @@
 
 use std::path::Path;
 
-use ed25519_dalek::pkcs8::DecodePrivateKey;
+use ed25519_dalek::pkcs8::{DecodePrivateKey, EncodePrivateKey, KeypairBytes, spki::der::pem::LineEnding};
 use igra_config::ApproverScheme;
+use rand::{RngCore, rngs::OsRng};
 use zeroize::Zeroizing;
 
 use crate::{KeyError, Secret, SigningKey, TransportKey};
@@ -35,11 +36,24 @@ impl ApproverKey {
             .unwrap_or_default();
         let text = igra_config::text::decode(&bytes);
         let Some(start) = text.find("-----BEGIN") else { return Ok(None) };
-        let key = ed25519_dalek::SigningKey::from_pkcs8_pem(text[start..].trim());
+        Self::from_pem(&text[start..], file).map(Some)
+    }
+
+    /// The same for the text of such a file. `origin` names it in errors.
+    pub fn from_pem(text: &str, origin: &Path) -> Result<Self, KeyError> {
+        let key = ed25519_dalek::SigningKey::from_pkcs8_pem(text.trim());
         let secret = Secret::for_any_network(Zeroizing::new(
-            key.map_err(|_| KeyError::Pem(file.to_owned()))?.to_bytes(),
+            key.map_err(|_| KeyError::Pem(origin.to_owned()))?.to_bytes(),
         ));
-        Self::from_secret(ApproverScheme::Ed25519, &secret, &file.display().to_string()).map(Some)
+        Self::from_secret(ApproverScheme::Ed25519, &secret, &origin.display().to_string())
+    }
+
+    /// A new Ed25519 key, as `openssl genpkey` would write it.
+    pub fn generate_pem() -> Zeroizing<String> {
+        // Without the public key, because many readers know only the first version of PKCS #8.
+        let mut key = KeypairBytes { secret_key: [0; 32], public_key: None };
+        OsRng.fill_bytes(&mut key.secret_key);
+        key.to_pkcs8_pem(LineEnding::LF).expect("any 32 bytes are an Ed25519 key")
     }
 
     /// The scheme, as in the policy's `scheme`.

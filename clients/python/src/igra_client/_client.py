@@ -2,12 +2,14 @@
 
 import os
 from collections.abc import Callable, Iterator, Sequence
+from typing import Any
 
 from . import _provisional, _signing
 from ._agreed_feed import AgreedFeed
 from ._agreement import agreed_payment, checked_quorum, members_needed
 from ._amounts import check_account, check_integer, check_time
 from ._cancel import send_cancel
+from ._connection import read_connection
 from ._errors import OutcomeUnknown, Refused, Unavailable, Voided
 from ._feeds import Feed, pages
 from ._group import Group
@@ -40,6 +42,7 @@ class Client:
     With `trust_one_member`, any one member can invent deposits and outcomes, and a load balancer's URL is enough.
 
     `source` and `approvers` are needed only for payments. With `ca_file`, TLS trusts only the CAs in that PEM file.
+    `ca` is the text of such a file.
 
     A call keeps trying the members for `timeout` seconds, and gives each request `request_timeout` seconds.
     """
@@ -53,6 +56,7 @@ class Client:
         source: str | None = None,
         approvers: Sequence[Approver] = (),
         ca_file: str | os.PathLike[str] | None = None,
+        ca: str | None = None,
         quorum: int | None = None,
         trust_one_member: bool = False,
         timeout: float = 60,
@@ -62,7 +66,7 @@ class Client:
             raise ValueError("urls must be a list with at least one URL")
         if not (timeout > 0 and request_timeout > 0):
             raise ValueError("a timeout must be a positive number of seconds")
-        tls = tls_context(ca_file)
+        tls = tls_context(ca_file, ca)
         endpoints = [Endpoint(url, token and token.strip(), tls) for url in dict.fromkeys(urls)]
         size, quorum = len(group.public_keys), checked_quorum(group, quorum)
         needed = 1 if trust_one_member else members_needed(group, quorum)
@@ -73,6 +77,16 @@ class Client:
         self._source = source
         self._approvers = tuple(approvers)
         self._timeout = timeout
+
+    @classmethod
+    def from_file(cls, path: str | os.PathLike[str], **options: Any) -> "Client":
+        """Reads the connection file that `igra token new --out` writes. `options` override the file's arguments."""
+        return cls(**(read_connection(path) | options))
+
+    @property
+    def source(self) -> str | None:
+        """The source in the policy under which this client requests payments."""
+        return self._source
 
     def pay(
         self, id: str, recipient: str, amount_sompi: int, *, memo: str = "", deadline: int | None = None

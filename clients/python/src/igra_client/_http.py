@@ -139,12 +139,12 @@ class Endpoint:
         return connection
 
 
-def tls_context(ca_file: str | os.PathLike[str] | None) -> ssl.SSLContext:
+def tls_context(ca_file: str | os.PathLike[str] | None, ca: str | None) -> ssl.SSLContext:
     """Trusts the same CAs in every version of Python: also an intermediate CA, and one without a keyUsage.
 
     Signatures, host names, dates and the constraints of each CA are verified without the strict mode too.
     """
-    tls = ssl.create_default_context(cafile=ca_file)
+    tls = ssl.create_default_context(cafile=ca_file, cadata=ca)
     tls.verify_flags &= ~ssl.VERIFY_X509_STRICT
     tls.verify_flags |= ssl.VERIFY_X509_PARTIAL_CHAIN
     return tls

@@ -33,7 +33,7 @@ const FIRST_BACKUP: Duration = Duration::from_secs(600);
 #[derive(Args, Debug)]
 pub struct Schedule {
     /// Create a CronJob that runs backups on this schedule, for example @hourly. Prefer spec.backup in the SignerGroup
-    #[arg(long, value_name = "CRON", conflicts_with = "url")]
+    #[arg(long, value_name = "CRON", conflicts_with = "direct")]
     schedule: Option<String>,
     /// The Secret with the AWS_… environment variables for the CronJob [default: GROUP-s3]
     #[arg(long, value_name = "SECRET", requires = "schedule")]

@@ -37,9 +37,10 @@ pub(super) async fn connect(
     stream: TcpStream,
     host: &str,
     own_certificate: Option<&Path>,
+    authorities: Option<&str>,
 ) -> Result<TlsStream<TcpStream>, Cause> {
     let known = own_certificate.and_then(|file| CertificateDer::from_pem_file(file).ok());
-    let mut roots = trusted();
+    let mut roots = authorities.map_or_else(|| Ok(trusted()), only)?;
     let own_ca =
         own_certificate.and_then(|file| CertificateDer::pem_file_iter(file.with_file_name("ca.crt")).ok());
     roots.add_parsable_certificates(own_ca.into_iter().flatten().flatten());
@@ -63,6 +64,16 @@ pub(super) async fn connect(
     let secured =
         TlsConnector::from(Arc::new(config)).connect(ServerName::try_from(host.to_owned())?, stream);
     secured.await.map_err(|error| format!("TLS failed ({error}). {}", advice(&error)).into())
+}
+
+fn only(authorities: &str) -> Result<RootCertStore, Cause> {
+    let mut roots = RootCertStore::empty();
+    roots.add_parsable_certificates(CertificateDer::pem_slice_iter(authorities.as_bytes()).flatten());
+    if roots.is_empty() {
+        Err("TLS failed: the CA is not a certificate in PEM format".into())
+    } else {
+        Ok(roots)
+    }
 }
 
 /// The files are read again from time to time, so a renewed CA needs no restart.
@@ -92,7 +103,7 @@ fn advice(error: &io::Error) -> &'static str {
              -addext basicConstraints=critical,CA:FALSE"
         }
         Some(Error::InvalidCertificate(CertificateError::UnknownIssuer | CertificateError::BadSignature)) => {
-            "For a private CA, set SSL_CERT_FILE to the file with the CA's certificate"
+            "For a private CA, set SSL_CERT_FILE to the file with the CA's certificate. A connection file has its own `ca`"
         }
         Some(Error::InvalidCertificate(_)) => {
             "Use a host name that the certificate lists, and check its validity period"

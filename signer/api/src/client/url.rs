@@ -25,6 +25,7 @@ pub struct Url {
     /// Empty, or a path without a slash at its end.
     pub(super) prefix: String,
     own_certificate: Option<PathBuf>,
+    authorities: Option<String>,
 }
 
 #[derive(Debug, thiserror::Error)]
@@ -37,6 +38,11 @@ impl Url {
     /// file under any host name, and trusts a `ca.crt` beside it.
     pub fn sharing(self, certificate_file: Option<PathBuf>) -> Self {
         Self { own_certificate: certificate_file, ..self }
+    }
+
+    /// TLS then trusts only the CAs in this PEM text.
+    pub fn trusting(self, authorities: Option<String>) -> Self {
+        Self { authorities, ..self }
     }
 
     pub(super) fn authority(&self) -> String {
@@ -68,7 +74,9 @@ impl Url {
             return Ok(Box::new(stream));
         }
         let host = self.host.trim_matches(['[', ']']);
-        Ok(Box::new(tls::connect(stream, host, self.own_certificate.as_deref()).await?))
+        Ok(Box::new(
+            tls::connect(stream, host, self.own_certificate.as_deref(), self.authorities.as_deref()).await?,
+        ))
     }
 }
 
@@ -106,7 +114,7 @@ impl FromStr for Url {
             uri.host().filter(|host| !host.is_empty()).zip(uri.authority()).ok_or(UrlError)?;
         let port = if authority == host { usual_port } else { uri.port_u16().ok_or(UrlError)? };
         let prefix = uri.path().trim_end_matches('/').to_owned();
-        Ok(Self { host: host.to_owned(), port, has_tls, prefix, own_certificate: None })
+        Ok(Self { host: host.to_owned(), port, has_tls, prefix, own_certificate: None, authorities: None })
     }
 }
 

@@ -11,7 +11,8 @@ use std::{
 };
 
 use igra_config::{ApiSource, Approver, ApproverScheme, Auth, PolicyFile, SourceRule};
-use serde_json::Value;
+use igra_keys::ApproverKey;
+use serde_json::{Value, json};
 use tokio::process::Child;
 
 use crate::world::{FUNDS, World, commands, scripts};
@@ -52,7 +53,7 @@ async fn with_typescript(world: &World) -> String {
 /// Starts and funds a prepared group that needs a token and the key of the guide. Returns the start of a shell line that
 /// sets the guide's variables.
 pub async fn start_guarded(mut world: World) -> (World, String) {
-    require_key(&world).await;
+    require_key(&world);
     let token = world
         .shell("igra-signer token --name shop --role submit,read --add-to tokens.yaml --output json")
         .await;
@@ -69,8 +70,8 @@ pub async fn start_guarded(mut world: World) -> (World, String) {
 }
 
 /// Creates the key of the guide, and makes it the only one that may request payments.
-pub async fn require_key(world: &World) {
-    let public_key = create_key(world).await;
+pub fn require_key(world: &World) {
+    let public_key = create_key(world);
     let shop = Approver { name: "shop".to_owned(), scheme: ApproverScheme::Ed25519, public_key };
     let source = SourceRule::new("desk", ApiSource::signed_by(["shop"]));
     let signed = |policy: &mut PolicyFile| {
@@ -80,14 +81,17 @@ pub async fn require_key(world: &World) {
 }
 
 /// Returns the public key.
-async fn create_key(world: &World) -> String {
-    world.shell(&commands(GUIDE, "Create credentials for your application")).await
+fn create_key(world: &World) -> String {
+    let (file, key) = (world.fleet.folder().join("shop.pem"), ApproverKey::generate_pem());
+    fs::write(&file, key.as_bytes()).unwrap();
+    ApproverKey::from_pem(&key, &file).unwrap().public_key()
 }
 
 /// The start of a shell line that sets the guide's variables.
 pub fn variables(world: &World, token: &str) -> String {
     let wallet = world.fleet.group.wallet();
     let values = [
+        ("IGRA_CONNECTION", write_connection(world, token)),
         ("API", Vec::from_iter(world.fleet.signers.iter().map(|signer| signer.api.url())).join(" ")),
         ("TOKEN", token.to_owned()),
         ("KEY", world.fleet.folder().join("shop.pem").display().to_string()),
@@ -101,6 +105,31 @@ pub fn variables(world: &World, token: &str) -> String {
         ("RECIPIENT", world.recipient().to_owned()),
     ];
     String::from_iter(values.map(|(name, value)| format!("export {name}='{value}'; ")))
+}
+
+/// Without Kubernetes no command writes the file, so this follows the guide's table. Returns its path.
+fn write_connection(world: &World, token: &str) -> String {
+    let (group, folder) = (&world.fleet.group, world.fleet.folder());
+    let read = |file: &str| fs::read_to_string(folder.join(file)).ok();
+    let members = world.fleet.signers.iter().map(|it| json!({"name": it.name, "url": it.api.url()}));
+    let connection = json!({
+        "format": 1,
+        "network": group.network(),
+        "groupId": group.id(),
+        "address": world.fleet.address(),
+        "threshold": group.threshold().needed(),
+        "quorum": group.quorum().get(),
+        "publicKeys": Vec::from_iter(group.wallet().keys().iter().map(ToString::to_string)),
+        "dustSompi": group.dust().0.to_string(),
+        "members": Vec::from_iter(members),
+        "ca": read("tls.crt"),
+        "token": token.trim(),
+        "source": "desk",
+        "approver": read("shop.pem").map(|key| json!({"name": "shop", "privateKey": key})),
+    });
+    let file = folder.join("shop.json");
+    fs::write(&file, connection.to_string()).unwrap();
+    file.display().to_string()
 }
 
 /// Runs commands, and leaves the last one running until the result is dropped. Its output goes to the file `log`.

@@ -60,7 +60,7 @@ impl Site {
         for signer in &world.fleet.signers {
             world.fleet.group = signer.change_config(production).unwrap().group().unwrap();
         }
-        require_key(&world).await;
+        require_key(&world);
         let pay_anyone = |policy: &mut PolicyFile| {
             policy.destinations.allow.clear();
             policy.destinations.anyone = true;

@@ -78,7 +78,7 @@ async fn a_deposit_is_announced_undone_and_credited_once_while_a_member_is_kille
     let mut world =
         World::start_on(Node::start(NodeOptions::default()).await.unwrap(), Plan::default()).await;
     world.node.mine(world.fleet.group.depths().settled).await.unwrap();
-    create_key(&world).await;
+    create_key(&world);
     let (python, typescript) = tokio::join!(with_python(&world), with_typescript(&world));
     let [python, typescript] = [python, typescript].map(|language| variables(&world, "unused") + &language);
     save_programs(&world);
