@@ -1259,7 +1259,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: An m-of-n Kaspa multisig wallet and its signers. This version has 520 fields
+        description: An m-of-n Kaspa multisig wallet and its signers. This version has 521 fields
         properties:
           metadata:
             properties:
@@ -2417,7 +2417,7 @@ spec:
                         vault:
                           description: |-
                             The Vault server that unwraps this member's keys when its signer starts. `igra keys wrap` wraps the keys. The
-                            audience of the member's token depends on `address`, `ca` and the mounts, so update the role in Vault before you
+                            audience of the member's token depends on `address`, `ca`, `namespace` and the mounts, so update the role in Vault before you
                             change one of them.
                           properties:
                             address:
@@ -2429,7 +2429,7 @@ spec:
                               default: jwt
                               description: The mount path of the JWT auth method.
                               maxLength: 255
-                              pattern: ^[A-Za-z0-9][A-Za-z0-9_.-]*$
+                              pattern: ^[A-Za-z0-9][A-Za-z0-9_.-]*(/[A-Za-z0-9][A-Za-z0-9_.-]*)*$
                               type: string
                             ca:
                               description: The PEM certificates of the only CAs that the member trusts for this server.
@@ -2441,6 +2441,11 @@ spec:
                               maxLength: 255
                               pattern: ^[A-Za-z0-9][A-Za-z0-9_.-]*$
                               type: string
+                            namespace:
+                              description: The namespace in Vault Enterprise or HCP Vault, such as `admin`.
+                              maxLength: 255
+                              pattern: ^[A-Za-z0-9][A-Za-z0-9_.-]*(/[A-Za-z0-9][A-Za-z0-9_.-]*)*$
+                              type: string
                             role:
                               description: The role with which the member logs in. Bind it to the member's ServiceAccount, `GROUP-MEMBER`.
                               maxLength: 255
@@ -2450,7 +2455,7 @@ spec:
                               default: transit
                               description: The mount path of the transit engine.
                               maxLength: 255
-                              pattern: ^[A-Za-z0-9][A-Za-z0-9_.-]*$
+                              pattern: ^[A-Za-z0-9][A-Za-z0-9_.-]*(/[A-Za-z0-9][A-Za-z0-9_.-]*)*$
                               type: string
                           required:
                           - address
@@ -4377,8 +4382,8 @@ spec:
     expression: >-
       !has(variables.container.envFrom) && variables.container.?env.orValue([]).all(e,
       has(e.valueFrom) ?
-      e.name in ['ALLOW', 'ORIGIN_RPC', 'AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY', 'AWS_SESSION_TOKEN', 'AWS_REGION',
-      'AWS_ENDPOINT_URL', 'AWS_CHECKSUM_ALGORITHM'] && e.valueFrom.?secretKeyRef.?key.orValue('') == e.name &&
+      e.name in ["ALLOW","ORIGIN_RPC","AWS_ACCESS_KEY_ID","AWS_SECRET_ACCESS_KEY","AWS_SESSION_TOKEN","AWS_REGION","AWS_ENDPOINT_URL","AWS_ENDPOINT_URL_STS","AWS_CHECKSUM_ALGORITHM","AWS_SERVER_SIDE_ENCRYPTION","AWS_SSE_KMS_KEY_ID","AWS_SSE_BUCKET_KEY_ENABLED","AWS_VIRTUAL_HOSTED_STYLE_REQUEST"] &&
+      e.valueFrom.?secretKeyRef.?key.orValue('') == e.name &&
       e.valueFrom.secretKeyRef.name == object.metadata.name :
       e.name == 'AWS_CA_BUNDLE' ? e.?value.orValue('') == '/etc/igra/config/s3-ca.crt' :
       e.name == 'AWS_WEB_IDENTITY_TOKEN_FILE' ? e.?value.orValue('') == '/etc/igra/identity/token' :
@@ -4390,13 +4395,15 @@ spec:
     expression: >-
       (variables.container.?args.orValue([]) + variables.container.?env.orValue([]).map(e, e.?value.orValue('')))
       .all(text, !text.replace('$$', '').contains('$('))
-  - message: a companion may have no other volumes than its configuration, API token, certificates, AWS token, /tmp and own PVC, and the refill job its key
+  - message: a companion may have no other volumes than its configuration, variables, API token, certificates, AWS token, /tmp and own PVC, and the refill job its key
     expression: >-
       !has(object.spec.volumeClaimTemplates) && variables.pod.?volumes.orValue([]).all(v,
       v.name == 'config' ? v.?configMap.?name.orValue('') == object.metadata.name :
       v.name == 'data' ? v.?persistentVolumeClaim.?claimName.orValue('') == object.metadata.name :
       v.name == 'access' ? v.?secret.?items.orValue([]).map(i, i.key) == ['api.token'] &&
       v.secret.secretName == object.metadata.name :
+      v.name == 'variables' ? size(v.?secret.?items.orValue([])) > 0 && v.secret.secretName == object.metadata.name &&
+      v.secret.items.all(i, i.key in ["ALLOW","ORIGIN_RPC","AWS_ACCESS_KEY_ID","AWS_SECRET_ACCESS_KEY","AWS_SESSION_TOKEN","AWS_REGION","AWS_ENDPOINT_URL","AWS_ENDPOINT_URL_STS","AWS_CHECKSUM_ALGORITHM","AWS_SERVER_SIDE_ENCRYPTION","AWS_SSE_KMS_KEY_ID","AWS_SSE_BUCKET_KEY_ENABLED","AWS_VIRTUAL_HOSTED_STYLE_REQUEST"]) :
       v.name == 'refill' ? object.metadata.name.endsWith('--reserve') &&
       v.?secret.?items.orValue([]).map(i, i.key + ' ' + i.path) == ['refill.key refill.key', 'refill.password refill.password'] :
       v.name == 'tls' ? v.?secret.?items.orValue([]).map(i, i.key) == ['tls.crt', 'ca.crt'] :

@@ -53,7 +53,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: An m-of-n Kaspa multisig wallet and its signers. This version has 520 fields
+        description: An m-of-n Kaspa multisig wallet and its signers. This version has 521 fields
         properties:
           metadata:
             properties:
@@ -1211,7 +1211,7 @@ spec:
                         vault:
                           description: |-
                             The Vault server that unwraps this member's keys when its signer starts. `igra keys wrap` wraps the keys. The
-                            audience of the member's token depends on `address`, `ca` and the mounts, so update the role in Vault before you
+                            audience of the member's token depends on `address`, `ca`, `namespace` and the mounts, so update the role in Vault before you
                             change one of them.
                           properties:
                             address:
@@ -1223,7 +1223,7 @@ spec:
                               default: jwt
                               description: The mount path of the JWT auth method.
                               maxLength: 255
-                              pattern: ^[A-Za-z0-9][A-Za-z0-9_.-]*$
+                              pattern: ^[A-Za-z0-9][A-Za-z0-9_.-]*(/[A-Za-z0-9][A-Za-z0-9_.-]*)*$
                               type: string
                             ca:
                               description: The PEM certificates of the only CAs that the member trusts for this server.
@@ -1235,6 +1235,11 @@ spec:
                               maxLength: 255
                               pattern: ^[A-Za-z0-9][A-Za-z0-9_.-]*$
                               type: string
+                            namespace:
+                              description: The namespace in Vault Enterprise or HCP Vault, such as `admin`.
+                              maxLength: 255
+                              pattern: ^[A-Za-z0-9][A-Za-z0-9_.-]*(/[A-Za-z0-9][A-Za-z0-9_.-]*)*$
+                              type: string
                             role:
                               description: The role with which the member logs in. Bind it to the member's ServiceAccount, `GROUP-MEMBER`.
                               maxLength: 255
@@ -1244,7 +1249,7 @@ spec:
                               default: transit
                               description: The mount path of the transit engine.
                               maxLength: 255
-                              pattern: ^[A-Za-z0-9][A-Za-z0-9_.-]*$
+                              pattern: ^[A-Za-z0-9][A-Za-z0-9_.-]*(/[A-Za-z0-9][A-Za-z0-9_.-]*)*$
                               type: string
                           required:
                           - address

@@ -402,6 +402,17 @@ groups:
         week.
       runbook: docs/runbook.md#the-tls-certificate-is-expiring
 
+  - alert: IgraVaultFailing
+    expr: igra_vault_failing == 1
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: Vault does not accept the login of signer {{ $labels.member }} of group {{ $labels.group }}
+      description: >-
+        The signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} keeps paying, but could not start
+        again.
+      runbook: docs/runbook.md#a-signer-waits-for-vault
+
   # Signers never receive a configuration or policy that the operator rejects, so only the operator can report it.
   - alert: IgraGroupRefused
     expr: |

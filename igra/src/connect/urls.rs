@@ -3,7 +3,7 @@
 use std::{path::PathBuf, str::FromStr, sync::Arc};
 
 use anyhow::{Context, Result, ensure};
-use clap::Args;
+use clap::{ArgGroup, Args};
 use futures::future::join_all;
 use igra_api::{
     Client, Identity,
@@ -26,13 +26,14 @@ use crate::{
 const PROBES: usize = 8;
 
 #[derive(Args, Clone, Debug)]
+#[command(group = ArgGroup::new("direct").args(["url", "connection"]))]
 pub struct UrlFlags {
     /// Without Kubernetes: the API of a member, as https://HOST or NAME=https://HOST:PORT/PREFIX. Repeat it for each
     /// member, or pass the URL of one load balancer in front of all members
-    #[arg(long, value_name = "[NAME=]URL", group = "direct")]
+    #[arg(long, value_name = "[NAME=]URL")]
     url: Vec<MemberUrl>,
     /// Without Kubernetes: an application's connection file, which has the URLs and the credentials
-    #[arg(long, value_name = "FILE", value_parser = Connection::argument, group = "direct", conflicts_with = "access")]
+    #[arg(long, value_name = "FILE", value_parser = Connection::argument, conflicts_with = "access")]
     pub connection: Option<Arc<Connection>>,
     /// Without Kubernetes: the directory with your api.token, halt.token and approver.key, whichever the command needs
     #[arg(long, value_name = "DIR", requires = "url")]

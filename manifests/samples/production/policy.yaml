@@ -1,26 +1,28 @@
-# Replace the recipient and the two public keys. The owners then add their signatures with `igra policy sign`.
+# Who may request payments from treasury, and what it may pay. Amounts are in KAS.
 apiVersion: igra.dev/v1alpha1
 kind: GroupPolicy
 metadata:
   name: treasury
   namespace: treasury
 spec:
-  # Amounts are in KAS.
+  # The only addresses that the group pays.
+  destinations:
+    allow: []
   amount: {max: "100"}
+  # Spending limits.
   volumes:
   - {name: day, window: {seconds: 86400}, limit: "1000", scope: group}
-  destinations:
-    allow:
-    - RECIPIENT
+  # The keys of people and applications. `igra access` and `igra token new` print further entries.
   approvers:
-  - {name: desk, scheme: schnorr, publicKey: DESK_KEY}
-  - {name: fay, scheme: schnorr, publicKey: FAY_KEY}
-  # A request needs an API token and the signature of one approver.
+  - {name: "anna", scheme: schnorr, publicKey: "e054ea3b5162fe2bb405af6fdccbb5223313fead77f24f067b19a9c7dc284515"}
+  # A request needs an API token, and the signature of one of these approvers.
   sources:
   - name: desk
-    api: {approvers: [desk, fay], approvals: 1}
-  # A larger payment is held until both have approved it.
+    api: {approvers: ["anna"], approvals: 1}
+  # A larger payment waits, so that a guardian can veto it.
   above:
-  - {amount: "50", approvals: 2, approvers: [desk, fay]}
-  # Administrators may cancel payments, and resume the group after a halt.
-  administrators: [fay]
+  - {amount: "50", wait: 1h}
+  # Guardians can veto a payment, and freeze the group.
+  guardians: ["anna"]
+  # Administrators can cancel a payment, and resume the group after a halt.
+  administrators: ["anna"]

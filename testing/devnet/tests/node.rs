@@ -139,11 +139,11 @@ fn forgetful() -> NodeOptions {
 
 #[test]
 fn kaspad_takes_the_arguments_of_the_sample_as_signers_need_them() {
-    takes_the_arguments(include_str!("../../../manifests/samples/kaspad.yaml"), "testnet-10");
-    takes_the_arguments(include_str!("../../../manifests/samples/production/kaspad.yaml"), "mainnet");
+    takes_the_arguments(include_str!("../../../manifests/samples/kaspad.yaml"));
+    takes_the_arguments(include_str!("../../../manifests/samples/production/kaspad.yaml"));
 }
 
-fn takes_the_arguments(manifests: &str, network: &str) {
+fn takes_the_arguments(manifests: &str) {
     let set = manifests.rsplit("\n---\n").next().unwrap();
     let set: serde_json::Value = serde_yaml::from_str(set).unwrap();
     let container = &set["spec"]["template"]["spec"]["containers"][0];
@@ -151,7 +151,7 @@ fn takes_the_arguments(manifests: &str, network: &str) {
 
     let arguments = kaspad_lib::args::Args::parse(["kaspad"].into_iter().chain(given)).unwrap();
 
-    assert_eq!(arguments.network().to_string(), network);
+    assert_eq!(arguments.network().to_string(), "testnet-10");
     assert!(arguments.utxoindex);
     let port = &container["ports"][0]["containerPort"];
     assert_eq!(arguments.rpclisten.unwrap().to_string(), format!("0.0.0.0:{port}"));

@@ -73,10 +73,13 @@ impl Manifests<'_> {
     }
 
     fn group(&self) -> Result<String> {
+        // With this line, each apply would end a suspension.
+        let yaml = serde_yaml::to_string(self.group)?;
+        let lines = yaml.split_inclusive('\n').filter(|line| line.trim() != "suspend: false");
         Ok(format!(
             "# The wallet {}\n# Its network, threshold, depths and members' keys can never change.\n{}",
             self.address()?,
-            serde_yaml::to_string(self.group)?
+            String::from_iter(lines)
         ))
     }
 

@@ -33,7 +33,7 @@ pub async fn continue_through_everything(stage: &Stage) -> Result<String> {
     let old = progress.step("the first deposit goes to the reserve", open(bank)).await?;
     request(bank, GROUP, 0).await?;
     progress.step("refills pay", is_paid(bank, GROUP, 0)).await?;
-    progress.step("a lost namespace is recovered", recover(bank, &old)).await?;
+    progress.step("a lost namespace is recovered", recover(bank)).await?;
     progress.step("refills pay again", is_paid(bank, GROUP, 1)).await?;
     let new = progress.step("the successor gets its own reserve", found_successor(bank, &old)).await?;
     progress.step("the group moves", move_group(bank, &old)).await?;
@@ -58,7 +58,7 @@ async fn open(bank: &Bank<'_>) -> Result<(Reserve, String)> {
     Ok((reserve, String::new()))
 }
 
-async fn recover(bank: &Bank<'_>, reserve: &Reserve) -> Result<((), String)> {
+async fn recover(bank: &Bank<'_>) -> Result<((), String)> {
     let shell = &bank.shell;
     for kind in [",to_reserve,,990", ",to_reserve,,909", ",from_reserve,"] {
         prints(bank, "igra statement --group firm", kind).await?;

@@ -7,7 +7,8 @@ use super::*;
 use crate::keys::{Joined, KeysAre};
 
 const SAMPLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../manifests/samples/production");
-const PRODUCTION: &str = "--network mainnet --dir production --bucket s3://BUCKET/igra --bucket-env s3.env";
+const PRODUCTION: &str =
+    "--network testnet-10 --dir production --bucket s3://BUCKET/igra --bucket-env s3.env";
 
 /// To update the sample, run this test with `UPDATE_SAMPLE=1`.
 #[test]
@@ -27,7 +28,7 @@ fn the_production_sample_is_what_the_command_writes() {
 #[test]
 fn each_members_url_leads_to_a_pod_and_port_of_the_nodes() {
     let simnet = Nodes::Simnet { image: "localhost:5000/devnet:1".to_owned() };
-    for (network, nodes, last) in [("testnet-10", Nodes::Kaspad, 3), ("simnet", simnet, 0)] {
+    for (network, nodes, last) in [("mainnet", Nodes::Kaspad, 3), ("simnet", simnet, 0)] {
         let files =
             files_for(&format!("--network {network} --dir d --storage-class fast"), Some(nodes)).unwrap();
 
@@ -39,7 +40,9 @@ fn each_members_url_leads_to_a_pod_and_port_of_the_nodes() {
         assert_eq!(group["spec"]["members"][3]["local"]["kaspaNode"]["endpoints"][0], url);
         assert_eq!(set["spec"]["replicas"], last + 1);
         assert_eq!(set["spec"]["volumeClaimTemplates"][0]["spec"]["storageClassName"], "fast");
-        assert!(files.iter().all(|(_, text)| !text.contains("NODE_") && !text.contains("GROUP_")));
+        for unwanted in ["NODE_", "GROUP_", "--testnet"] {
+            assert!(files.iter().all(|(_, text)| !text.contains(unwanted)), "{unwanted}");
+        }
     }
 }
 
