@@ -25,7 +25,7 @@ use tokio::{
 
 pub use self::nodes::{NodeFlags, Nodes};
 use self::{nodes::SharedProgress, utxo_stream::UtxoStream};
-use crate::terminal::{in_words, now};
+use crate::terminal::in_words;
 
 /// The most addresses in one request. A Kaspa node does not page its response, and a busy one fails on many more.
 pub const PAGE: usize = 1_000;
@@ -113,16 +113,16 @@ impl Kaspad {
         ensure!(info.is_synced, "the Kaspa node at {url} is not synced: wait for it, or use another one");
         let lags = |lag| anyhow!("the Kaspa node at {url} {lag}");
         self.progress.note(url, info.virtual_daa_score).map_err(lags)?;
-        if self.progress.is_slow() {
-            self.progress.note_age(self.age_of_last_block().await?).map_err(lags)?;
+        if self.progress.needs_age() {
+            self.progress.note_age(self.time_of_last_block().await?).map_err(lags)?;
         }
         Ok(info.virtual_daa_score)
     }
 
-    async fn age_of_last_block(&self) -> Result<Duration> {
+    async fn time_of_last_block(&self) -> Result<u64> {
         let last = self.call("read the last block", self.client.get_sink()).await?.sink;
         let made_ms = self.call("read a block", self.client.get_block(last, false)).await?.header.timestamp;
-        Ok(Duration::from_secs(now().saturating_sub(made_ms / 1_000)))
+        Ok(made_ms / 1_000)
     }
 
     /// The accepted UTXOs at these addresses, including those that a transaction in the mempool spends.

@@ -54,7 +54,6 @@ fn each_setting_that_is_unfit_for_production_fails_its_item() {
         ("/policy/administrators", json!([]), "administrators"),
         ("/policy/above", json!([]), "large-payments"),
         ("/policy/volumes/0/scope", json!("destination"), "spending-limit"),
-        ("/policy/sources/0/api", json!({"trustIngress": true}), "approvers"),
         ("/owners/threshold", json!(1), "owners"),
         ("/owners/delay", Value::Null, "timelock"),
     ] {
@@ -66,6 +65,26 @@ fn each_setting_that_is_unfit_for_production_fails_its_item() {
         assert_eq!((passed, with_status(&report, "unmet")), (false, vec![item]), "{pointer}: {report:#}");
         assert!(site.check(&format!("--accept {item}")).0, "{pointer}");
     }
+}
+
+#[test]
+fn a_source_without_approvers_and_a_reserve_without_a_job_fail() {
+    let site = Site::new();
+    site.write();
+    let mut policy = site.policy();
+    (policy["spec"]["signed"], policy["spec"]["sources"][0]["api"]) =
+        (Value::Null, json!({"trustIngress": true}));
+    policy["spec"]["reserve"] = json!({
+        "address": "", "owners": [], "threshold": 1, "refillKey": "", "low": "1", "target": "2", "high": "3",
+    });
+    site.put("policy.yaml", &policy);
+
+    let report = site.run("").1;
+
+    assert!(
+        ["approvers", "refill-job"].iter().all(|it| with_status(&report, "unmet").contains(it)),
+        "{report:#}"
+    );
 }
 
 #[test]

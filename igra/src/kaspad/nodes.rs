@@ -3,7 +3,7 @@
 
 use std::{
     sync::{Arc, Mutex, MutexGuard},
-    time::{Duration, Instant},
+    time::Instant,
 };
 
 use anyhow::{Result, bail};
@@ -12,7 +12,7 @@ use igra_group::Network;
 use igra_tx::node::{Lag, Progress};
 
 use super::Kaspad;
-use crate::terminal::in_words;
+use crate::terminal::{in_words, now};
 
 /// Where the Kaspa node is.
 #[derive(Args, Debug)]
@@ -71,12 +71,12 @@ impl SharedProgress {
         self.lock().note(url, daa_score, self.started.elapsed())
     }
 
-    pub(super) fn is_slow(&self) -> bool {
-        self.lock().is_slow()
+    pub(super) fn needs_age(&self) -> bool {
+        self.lock().needs_age(self.started.elapsed())
     }
 
-    pub(super) fn note_age(&self, age: Duration) -> Result<(), Lag> {
-        self.lock().note_age(age)
+    pub(super) fn note_age(&self, made_seconds: u64) -> Result<(), Lag> {
+        self.lock().note_age(made_seconds, now(), self.started.elapsed())
     }
 
     pub(super) fn awaits_block(&self) -> bool {

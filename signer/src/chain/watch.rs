@@ -218,10 +218,10 @@ impl Watch {
         match next {
             Next::Now => {}
             Next::Later if health.synced => {
-                let age = self.place.map_or(0, |place| asked_utc.0.saturating_sub(place.made.0));
+                let made = self.place.map_or(asked_utc, |place| place.made);
                 self.progress
                     .note(line.endpoint(), health.virtual_daa, asked)
-                    .and_then(|()| self.progress.note_age(Duration::from_secs(age)))
+                    .and_then(|()| self.progress.note_age(made.0, asked_utc.0, asked))
                     .map_err(|lag| line.lagging(lag))?;
                 if self.progress.awaits_block() {
                     return Ok(next);

@@ -10,10 +10,8 @@ const STALLED_AFTER: Duration = Duration::from_secs(30);
 /// The same until the first new block. Nothing is lost yet by leaving the node, and a command has somebody waiting.
 const STALLED_AT_FIRST: Duration = Duration::from_secs(5);
 
-/// Half of the network's rate, in DAA score.
-const LEAST_PER_SECOND: u64 = 5;
-/// The age of a working node's last block varies by less than this.
-const AGE_VARIES: Duration = Duration::from_secs(10);
+/// A miner's clock may be wrong, so the age of the last block counts only if it lasts so long.
+const AGE_LASTS: Duration = Duration::from_secs(15);
 /// Two nodes that work differ by less than this, in DAA score.
 const LARGEST_LAG: u64 = 100;
 
@@ -29,12 +27,19 @@ pub struct Progress {
     awaits_block: bool,
     /// The node from which that block is awaited.
     node: String,
-    /// The DAA score and the time from which the rate is being measured.
-    measured_from: Option<(u64, Duration)>,
-    /// The result of the last measurement.
-    is_slow: bool,
-    /// The least age of a last block since the chain has been slow.
-    least_age: Option<Duration>,
+    ages: Option<Ages>,
+}
+
+/// The ages of the last blocks, in seconds by the monotonic clock. Only their differences mean something.
+#[derive(Clone, Copy, Debug)]
+struct Ages {
+    /// That of a node which keeps up. It rises by a second in each period, so that clocks may drift.
+    usual: i64,
+    /// The greatest one in the period of [`AGE_LASTS`] that began at `period`.
+    greatest: i64,
+    period: Duration,
+    noted: Duration,
+    old_since: Option<Duration>,
 }
 
 /// Why a synced node is of no use. The text follows the node's name.
@@ -55,14 +60,7 @@ impl Progress {
     /// A private network may mine only on request, so there a program does not wait for a new block before it begins.
     pub fn on(network: Network) -> Self {
         let awaits_block = !matches!(network, Network::Simnet | Network::Devnet);
-        Self {
-            highest: None,
-            awaits_block,
-            node: String::new(),
-            measured_from: None,
-            is_slow: false,
-            least_age: None,
-        }
+        Self { highest: None, awaits_block, node: String::new(), ages: None }
     }
 
     /// Whether it is too early to rely on a node. Otherwise every restart would make a stalled one look good.
@@ -78,7 +76,6 @@ impl Progress {
         }
         let (highest, since) = *self.highest.get_or_insert((daa_score, now));
         let lag = highest.saturating_sub(daa_score);
-        self.measure(if lag > OTHER_CHAIN { daa_score } else { highest.max(daa_score) }, now);
         if daa_score > highest || lag > OTHER_CHAIN {
             self.highest = Some((daa_score, now));
             self.awaits_block &= daa_score < highest;
@@ -93,27 +90,26 @@ impl Progress {
         Ok(())
     }
 
-    /// Whether the chain has lately grown at less than half its rate. Only then does [`Self::note_age`] matter.
-    pub fn is_slow(&self) -> bool {
-        self.is_slow
+    /// Whether a program that must ask for the last block should do so now.
+    pub fn needs_age(&self, now: Duration) -> bool {
+        self.ages.is_none_or(|ages| ages.old_since.is_some() || now >= ages.noted + AGE_LASTS / 10)
     }
 
-    /// Judges the age of a node's last block. Only at a slow node does it grow: a slow network has fresh blocks, and a
-    /// wrong clock adds the same to every age.
-    pub fn note_age(&mut self, age: Duration) -> Result<(), Lag> {
-        self.least_age = self.is_slow.then(|| self.least_age.map_or(age, |least| least.min(age)));
-        let has_grown = self.least_age.is_some_and(|least| age > least + AGE_VARIES);
-        if has_grown && age > STALLED_AFTER { Err(Lag::Slow) } else { Ok(()) }
-    }
-
-    fn measure(&mut self, highest: u64, now: Duration) {
-        let (from, since) = *self.measured_from.get_or_insert((highest, now));
-        let (growth, time) = (highest.saturating_sub(from), now.saturating_sub(since));
-        if time >= STALLED_AFTER || growth >= LEAST_PER_SECOND * STALLED_AFTER.as_secs() {
-            self.is_slow = growth < LEAST_PER_SECOND * time.as_secs();
-            self.least_age.take_if(|_| !self.is_slow);
-            self.measured_from = Some((highest, now));
+    /// Judges a node by the timestamp of its last block. The block must be old by the calendar clock, and also older
+    /// than usual by the monotonic clock `now`. So neither a wrong clock nor its correction makes a node look slow.
+    pub fn note_age(&mut self, made_seconds: u64, utc_seconds: u64, now: Duration) -> Result<(), Lag> {
+        let (age, limit) =
+            (now.as_secs().cast_signed().saturating_sub_unsigned(made_seconds), STALLED_AFTER.as_secs());
+        let first = Ages { usual: age, greatest: age, period: now, noted: now, old_since: None };
+        let ages = self.ages.get_or_insert(first);
+        (ages.greatest, ages.noted) = (ages.greatest.max(age), now);
+        if now >= ages.period + AGE_LASTS {
+            (ages.usual, ages.greatest, ages.period) = (ages.greatest.min(ages.usual + 1), age, now);
         }
+        let is_old = utc_seconds.saturating_sub(made_seconds) > limit
+            && age > ages.usual.saturating_add_unsigned(limit);
+        ages.old_since = is_old.then(|| ages.old_since.unwrap_or(now));
+        if ages.old_since.is_some_and(|since| now >= since + AGE_LASTS) { Err(Lag::Slow) } else { Ok(()) }
     }
 }
 
@@ -164,29 +160,42 @@ mod tests {
         assert!(progress.awaits_block());
     }
 
-    #[test]
-    fn a_node_is_slow_while_its_score_grows_slowly_and_its_last_block_gets_older() {
-        // Each part has its length in seconds, the node's blocks per second, and those of the network.
-        let verdict = |parts: &[(u64, u32, u32)], clock_ahead| {
-            let (mut progress, mut score) = (Progress::on(Network::Simnet), 0);
-            let (mut age, mut verdict) = (Duration::from_secs(clock_ahead), Ok(()));
-            let rates =
-                parts.iter().flat_map(|&(seconds, node, network)| (0..seconds).map(move |_| (node, network)));
-            for (second, (node, network)) in (0..).zip(rates) {
-                score += u64::from(node);
-                age = age + Duration::from_secs(1) - Duration::from_secs(1) * node / network;
-                verdict = progress.note("a", score, Duration::from_secs(second)).and(progress.note_age(age));
-            }
-            verdict
+    /// The seconds at which a node is slow. `seen` has its lag, and how far the calendar clock is ahead, at each second.
+    fn slow_at(seen: impl Fn(i64) -> (i64, i64)) -> Vec<i64> {
+        let mut progress = Progress::on(Network::Simnet);
+        let is_slow = |second: &i64| {
+            let ((lag, ahead), time) = (seen(*second), 1_800_000_000 + second);
+            let [made, utc] = [time - lag, time + ahead].map(i64::cast_unsigned);
+            progress.note_age(made, utc, Duration::from_secs(second.cast_unsigned())) == Err(Slow)
         };
+        (0..600).filter(is_slow).collect()
+    }
 
-        for seconds in [75, 90, 200] {
-            assert_eq!(verdict(&[(100, 10, 10), (seconds, 2, 10)], 0), Err(Slow), "{seconds}");
+    #[test]
+    fn a_node_is_slow_soon_after_it_is_30_seconds_behind_until_it_catches_up() {
+        for (tenths_lost, ahead, first) in [(9, 0, 150..160), (3, 0, 215..255), (9, 3_600, 150..160)] {
+            let lag = |second: i64| {
+                if second < 500 { ((second - 100).max(0) * tenths_lost / 10).min(77) } else { 0 }
+            };
+
+            let slow = slow_at(|second| (lag(second), ahead));
+
+            assert!(first.contains(&slow[0]), "{tenths_lost}: {}", slow[0]);
+            assert_eq!(slow, Vec::from_iter(slow[0]..500));
         }
-        for clock_ahead in [0, 45, 3_600] {
-            assert_eq!(verdict(&[(100, 10, 10), (200, 2, 2)], clock_ahead), Ok(()), "the network is slow");
-        }
-        assert_eq!(verdict(&[(100, 2, 10), (4, 100, 10)], 0), Ok(()), "the node catches up");
+    }
+
+    #[test]
+    fn no_wrong_clock_makes_a_node_slow() {
+        let cases: [fn(i64) -> (i64, i64); 5] = [
+            |_| (0, 3_600),
+            |second| (0, if second < 100 { 0 } else { 3_600 }),
+            |second| (second / 20, 0),
+            |second| (if second % 10 < 3 && second > 0 { -130 } else { 0 }, 3_600),
+            |second| (if second % 10 > 6 { 130 } else { 0 }, 0),
+        ];
+
+        assert_eq!(cases.map(|case| slow_at(case).len()), [0; 5]);
     }
 
     #[test]
