@@ -1,6 +1,7 @@
 //! The keys and tokens of members and people.
 
 pub mod card;
+pub mod certificate;
 pub mod companion;
 pub mod credentials;
 pub mod entries;

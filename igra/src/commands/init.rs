@@ -29,7 +29,8 @@ use self::{directory::DirectoryFlags, predecessor::Predecessor};
 use crate::{
     cluster::{Cluster, ClusterFlags, GroupName, apply, as_applied},
     keys::{
-        Credentials, Joined, KeyPlaces, KeysAre, Passphrase, Tokens, Wrapping, card::person, entries, member,
+        Credentials, Joined, KeyPlaces, KeysAre, Passphrase, Tokens, Wrapping, card::person, certificate,
+        entries, member,
     },
     terminal::{Output, Progress},
 };
@@ -151,10 +152,12 @@ impl Init {
             );
             let old = Predecessor::find(&self.target, name).await?;
             (owners, self.network) = (owners.or(old.owners.clone()), Some(old.wallet.network()));
-            if let Some(tls) = &old.group.spec.api.tls_secret_ref {
+            if let Some(tls) =
+                old.group.spec.api.tls_secret_ref.as_ref().filter(|_| !old.has_self_signed_certificate)
+            {
                 progress.warn(format!(
                     "the new group uses the TLS certificate in the Secret {0}. Before the move, add the \
-                     names of the new group's Service to the certificate, such as {1}-api and {1}-api.{2}, \
+                     names of the new group's Service and pods to the certificate, such as {1}-api.{2}.svc, \
                      or clients will reject it",
                     tls.name,
                     self.name,
@@ -281,6 +284,13 @@ impl Init {
         self.give_policy(&cluster, &policy, &progress).await?;
         if let Some(old) = &self.succeeds {
             companions::copy_secrets(&cluster, old, &group, &progress).await?;
+        }
+        if self.old.iter().any(|old| old.has_self_signed_certificate)
+            && let Some(name) = certificate::provide(&cluster, &group).await?
+        {
+            progress.warn(format!(
+                "the Secret {name} has a new self-signed certificate, which clients must trust"
+            ));
         }
         create_as_applied(&cluster.groups(), &group).await?;
         progress.done(format!("group {}", self.name));

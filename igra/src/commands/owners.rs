@@ -162,7 +162,9 @@ impl Set {
         owners: Digest,
     ) -> Result<(Replacement<'a>, Option<Secret>)> {
         let name = member.name;
-        if let Some(old) = member.pin().filter(|old| *old != owners) {
+        // An old copy of the keys has no pin, although the member has one.
+        let pins = [member.found.as_ref().and_then(|found| found.owners), member.pin()];
+        if let Some(old) = pins.into_iter().flatten().find(|old| *old != owners) {
             ensure!(
                 self.replace == Some(old),
                 "{name} is pinned to different owners from those of this policy. If enough of the current \

@@ -168,7 +168,9 @@ impl Recover {
         recovery.lift_halts(&members, self.yes).await?;
         let has_moved = has_moved?;
         let is_frozen = !has_moved && !about.before_move && recovery.wait(&members).await?;
-        let steps = needs::provide_companions(&cluster, &plan.group, for_backup, self.yes).await?;
+        let steps =
+            needs::provide_companions(&cluster, &plan.group, (&self.from, for_backup), has_new_tokens)
+                .await?;
         let members = Vec::from_iter(members.iter().map(|it| &it.member));
         match self.output {
             Output::Json => println!(

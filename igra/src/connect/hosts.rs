@@ -12,10 +12,10 @@ pub fn of_member(group: &SignerGroup, member: &str) -> String {
 }
 
 /// The names that the members' certificate must list.
-pub fn all(group: &SignerGroup) -> Vec<String> {
+pub fn all(group: &SignerGroup, namespace: &str) -> Vec<String> {
     let local = group.spec.members.iter().filter(|member| member.local.is_some());
-    let short = [format!("{}-api", group.name_any())].into_iter().chain(local.map(|it| pod(group, &it.name)));
-    let namespace = group.namespace().unwrap_or_default();
+    let served = [group.name_any()].into_iter().chain(group.spec.api.inherit_services.clone());
+    let short = served.map(|name| format!("{name}-api")).chain(local.map(|it| pod(group, &it.name)));
     short.flat_map(|host| [format!("{host}.{namespace}.svc"), host]).collect()
 }
 

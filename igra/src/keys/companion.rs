@@ -96,16 +96,29 @@ impl<'a> CompanionSecret<'a> {
         let found = cluster.api::<Secret>().get_opt(&name).await;
         let found = found.with_context(|| format!("could not read the Secret {name}"))?;
         let mut data = found.as_ref().and_then(|found| found.data.clone()).unwrap_or_default();
+        // An old endpoint, session token or passphrase must not stay beside new credentials.
+        for kind in
+            ["AWS_", "refill."].into_iter().filter(|kind| given.0.keys().any(|key| key.starts_with(kind)))
+        {
+            data.retain(|key, _| !key.starts_with(kind));
+        }
         data.extend(given.0);
         let secret = Self { cluster, group, role, name, found, data };
-        if let Some((key, _)) = needed(role, group).filter(|(key, _)| !secret.data.contains_key(*key)) {
-            bail!("the {} needs {key}. Run: {}", role.noun(), command_for(role, group));
+        if let Some((key, flag)) = needed(role, group).filter(|(key, _)| !secret.data.contains_key(*key)) {
+            bail!("the Secret {} would lack {key}: pass it with {flag}", secret.name);
         }
         Ok(secret)
     }
 
     pub fn is_new(&self) -> bool {
         self.found.is_none()
+    }
+
+    /// Whether this is a backup to that location, with the default settings.
+    pub fn is_usual_backup_to(&self, location: &str) -> bool {
+        let usual =
+            [format!("to={location}"), format!("keep={BACKUPS_KEPT}"), format!("every={BACKUP_EVERY}")];
+        entries_for(self.role, &self.group.spec, "", &[]) == usual
     }
 
     /// Allows the SignerGroup's settings. Its editors may have no access to Secrets, so a person confirms each new one.
@@ -248,7 +261,11 @@ fn entries_for(role: Role, spec: &SignerGroupSpec, old: &str, more: &[String]) -
     }
     entries.extend(remote_urls(role, spec).iter().map(|url| format!("remoteUrls={url}")));
     entries.extend_from_slice(more);
-    for field in LASTING {
+    // A nonce and a depth that were meant for one bridge say nothing about another.
+    let mailbox = |entry: &&str| entry.starts_with("mailbox=");
+    let is_same = |old: &str| entries.iter().any(|new| new.eq_ignore_ascii_case(old));
+    let is_same_bridge = old.split_whitespace().filter(mailbox).all(is_same);
+    for field in LASTING.into_iter().filter(|_| is_same_bridge) {
         if !entries.iter().any(|entry| entry.starts_with(field)) {
             entries.extend(old.split_whitespace().filter(|it| it.starts_with(field)).map(str::to_owned));
         }
@@ -287,9 +304,10 @@ mod tests {
 
         assert_eq!(entries(Role::Backup, "to=s3://old"), "to=s3://b/igra keep=7 every=1h roleArn=arn:x");
         assert_eq!(
-            entries(Role::Relayer, "mailbox=0x55 depth=64\nunpaidFrom=9 remoteUrls=https://gone"),
+            entries(Role::Relayer, "mailbox=0x44 depth=64\nunpaidFrom=9 remoteUrls=https://gone"),
             "mailbox=0x44 checkpoints=s3://closed/eu/igra remoteUrls=https://delta unpaidFrom=9 depth=64"
         );
+        assert!(!entries(Role::Relayer, "mailbox=0x55 unpaidFrom=9").contains("unpaidFrom"));
     }
 
     #[test]

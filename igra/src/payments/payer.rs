@@ -5,7 +5,7 @@ use std::{collections::BTreeSet, path::PathBuf};
 use anyhow::{Result, ensure};
 use clap::Args;
 use igra_api::GroupAnswer;
-use igra_config::PolicyFile;
+use igra_config::{ApiSource, PolicyFile, SourceRule};
 use igra_crds::convert::group_of;
 use igra_group::GroupId;
 
@@ -57,13 +57,25 @@ impl PayerFlags {
         self.source.get_or_insert_with(|| spec.source.clone());
     }
 
+    /// Whether the policy's other approvers are unknown.
+    pub fn knows_only_own_key(&self) -> bool {
+        self.policy.is_none() && self.target.urls.connection.is_some()
+    }
+
     pub async fn open(&self) -> Result<Payer> {
         let mut payer = match (&self.policy, &self.target.urls.connection) {
             (Some(file), _) => {
                 self.at_urls(Rules { name: file.display().to_string(), policy: PolicyFile::load(file)? })
                     .await?
             }
-            (None, Some(connection)) => self.at_urls(Rules::of_connection(connection)?).await?,
+            (None, Some(connection)) => {
+                let mut payer = self.at_urls(Rules::of_connection(connection)?).await?;
+                // Other applications may use the same ids for other payments.
+                let others = payer.former_sources().await.into_iter();
+                let source = |name| SourceRule::new(name, ApiSource::signed_by(["another approver"]));
+                payer.rules.policy.sources.extend(others.map(source));
+                payer
+            }
             (None, None) if self.target.urls.are_given() => {
                 anyhow::bail!("--url needs --policy with the signers' policy.yaml")
             }
@@ -97,9 +109,11 @@ impl PayerFlags {
     }
 
     async fn at_urls(&self, rules: Rules) -> Result<Payer> {
-        let rules = rules.for_source(self.source.as_deref());
+        let wanted =
+            self.source.as_deref().or_else(|| self.target.urls.connection.as_ref()?.source.as_deref());
+        let rules = rules.for_source(wanted);
         let key = Credentials::key(self.target.urls.access().as_ref(), &self.key_file)?;
-        let source = Source::choose(&rules, self.source.as_deref(), key)?;
+        let source = Source::choose(&rules, wanted, key)?;
         let (signers, silent, wallet) = self.target.urls.identify().await?;
         let name = self.target.group.clone().unwrap_or_else(|| wallet.group.to_string()[..8].to_owned());
         let members = signers.len() + silent.len();

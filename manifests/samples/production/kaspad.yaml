@@ -1,10 +1,15 @@
 # A Kaspa node for each member. The first sync takes hours, and seven days of full blocks need 1.6 TB.
-# The nodes have their own namespace, so that they stay apart from the keys, and outlive the group.
+# The nodes have their own namespace, so that they stay apart from the keys. A successor of the group inherits
+# their URLs, so move this file to its directory before you delete this one.
 apiVersion: v1
 kind: Namespace
 metadata:
   name: treasury-kaspa
   labels: {pod-security.kubernetes.io/enforce: restricted}
+  # Deleting the namespace deletes the chain.
+  annotations:
+    kustomize.toolkit.fluxcd.io/prune: disabled
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
 ---
 # A Kaspa node's gRPC port has no authentication.
 apiVersion: networking.k8s.io/v1

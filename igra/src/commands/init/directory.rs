@@ -10,23 +10,19 @@ use clap::Args;
 use igra_config::Owners;
 use igra_crds::{SignerGroup, convert::group_of, role::Role};
 use igra_group::{Group, Network};
-use k8s_openapi::api::{apps::v1::Deployment, core::v1::Secret};
-use kube::{
-    Api,
-    api::{ListParams, PostParams},
-};
+use k8s_openapi::api::apps::v1::Deployment;
+use kube::{Api, api::ListParams};
 use serde_json::json;
 
 use super::{
-    Init, create,
+    Init,
     manifests::{CERTIFICATE_FILE, GROUP_FILE, KUSTOMIZATION, Manifests, Nodes, POLICY_FILE, SHOP},
     owners::draft,
 };
 use crate::{
     cluster::Cluster,
-    connect::hosts,
     keys::{
-        Credentials,
+        Credentials, certificate,
         companion::{CompanionSecret, Given},
     },
     policy::{Document, file, group_file},
@@ -60,12 +56,14 @@ pub struct Directory<'a> {
 impl Init {
     pub(super) async fn prepare_directory(&self, cluster: &Cluster) -> Result<Option<Directory<'_>>> {
         let Some(path) = &self.directory.dir else { return Ok(None) };
-        let [dir, keys] = [path, &self.backup].map(|it| resolved(it));
-        ensure!(
-            !keys?.starts_with(dir?),
-            "the key backups would be inside {}, which is meant for Git: choose another --dir or --backup",
-            path.display()
-        );
+        for secret in self.directory.bucket_env.iter().chain([&self.backup]) {
+            ensure!(
+                !resolved(secret)?.starts_with(resolved(path)?),
+                "{} must not be inside {}, which is meant for Git",
+                secret.display(),
+                path.display()
+            );
+        }
         ensure!(
             path.join(GROUP_FILE).exists()
                 || !path.join(KUSTOMIZATION).exists() && !path.join(POLICY_FILE).exists(),
@@ -113,8 +111,10 @@ impl Init {
             progress.done(path.join(name).display().to_string());
         }
         let (written, wallet) = group_file::resource(&path.join(GROUP_FILE))?;
-        if !has_cert_manager {
-            provide_certificate(cluster, &written, progress).await?;
+        if !has_cert_manager && let Some(name) = certificate::provide(cluster, &written).await? {
+            progress.done(format!(
+                "Secret {name}, with a self-signed certificate because the cluster has no cert-manager"
+            ));
         }
         if self.directory.bucket.is_some() {
             // The settings are those of the command line, so nobody else can have set them.
@@ -213,25 +213,6 @@ fn write_draft(path: &Path, text: &str, owners: &Owners, group: &SignerGroup) ->
         unreachable!("the template is a GroupPolicy");
     };
     file::write_like(unsigned.path(), path, &draft(owners, group, &rules)?, yaml)
-}
-
-/// Without cert-manager nothing would renew the certificate, so it does not expire.
-async fn provide_certificate(cluster: &Cluster, group: &SignerGroup, progress: &Progress) -> Result<()> {
-    let Some(name) = group.spec.api.tls_secret_ref.as_ref().map(|secret| &secret.name) else { return Ok(()) };
-    let made = rcgen::generate_simple_self_signed(hosts::all(group))?;
-    let (certificate, key) = (made.cert.pem(), made.signing_key.serialize_pem());
-    let secret: Secret = serde_json::from_value(json!({
-        "metadata": {"name": name},
-        "type": "kubernetes.io/tls",
-        "stringData": {"tls.crt": certificate, "tls.key": key},
-    }))?;
-    progress.done(match create(&cluster.api(), &secret, &PostParams::default()).await? {
-        true => {
-            format!("Secret {name}, with a self-signed certificate because the cluster has no cert-manager")
-        }
-        false => format!("the Secret {name} already exists"),
-    });
-    Ok(())
 }
 
 async fn simnet_image(cluster: &Cluster) -> Result<String> {

@@ -35,9 +35,9 @@ pub enum Nodes {
 }
 
 /// The URL of the node that the directory runs for the local member at this position.
-pub fn node_url(network: Network, namespace: &str, position: usize) -> Result<String> {
+pub fn node_url(network: Network, namespace: &str, group: &str, position: usize) -> Result<String> {
     let pod = if network == Network::Simnet { 0 } else { position };
-    Ok(format!("grpc://kaspad-{pod}.kaspad.{namespace}-kaspa:{}", port(network)?))
+    Ok(format!("grpc://kaspad-{pod}.kaspad.{}:{}", nodes_namespace(namespace, group), port(network)?))
 }
 
 /// Adds what a production group needs beyond its members and its policy.
@@ -58,7 +58,9 @@ impl Manifests<'_> {
     pub fn files(&self) -> Result<Vec<(&'static str, String)>> {
         let mut files = vec![(GROUP_FILE, self.group()?), (POLICY_FILE, self.policy())];
         if self.has_cert_manager {
-            let names = String::from_iter(hosts::all(self.group).iter().map(|name| format!("  - {name}\n")));
+            let names = String::from_iter(
+                hosts::all(self.group, &self.namespace()).iter().map(|name| format!("  - {name}\n")),
+            );
             files.push((
                 CERTIFICATE_FILE,
                 self.fill(include_str!("manifests/certificate.yaml"), &[]) + &names,
@@ -149,9 +151,15 @@ impl Manifests<'_> {
     }
 
     fn fill(&self, template: &str, values: &[(&str, &str)]) -> String {
-        let text = template.replace("GROUP_NAMESPACE", &self.group.namespace().unwrap_or_default());
+        let text =
+            template.replace("NODE_NAMESPACE", &nodes_namespace(&self.namespace(), &self.group.name_any()));
+        let text = text.replace("GROUP_NAMESPACE", &self.namespace());
         let text = text.replace("GROUP_NAME", &self.group.name_any());
         values.iter().fold(text, |text, (placeholder, value)| text.replace(placeholder, value))
+    }
+
+    fn namespace(&self) -> String {
+        self.group.namespace().unwrap_or_default()
     }
 
     fn network(&self) -> Network {
@@ -161,6 +169,10 @@ impl Manifests<'_> {
     fn address(&self) -> Result<String> {
         Ok(group_of(&self.group.spec).context("the group is not valid")?.wallet().address().to_string())
     }
+}
+
+fn nodes_namespace(namespace: &str, group: &str) -> String {
+    if namespace == group { format!("{group}-kaspa") } else { format!("{namespace}-{group}-kaspa") }
 }
 
 fn port(network: Network) -> Result<u16> {

@@ -101,7 +101,10 @@ impl Init {
         if self.directory.dir.is_some() {
             manifests::harden(&mut spec, &self.name, self.directory.bucket.as_deref());
         }
-        let spec = self.old.iter().fold(spec, |spec, old| old.settings_for(&spec));
+        let mut spec = self.old.iter().fold(spec, |spec, old| old.settings_for(&spec));
+        if self.old.iter().any(|old| old.has_self_signed_certificate) {
+            spec["api"]["tlsSecretRef"] = json!({"name": format!("{}-tls", self.name)});
+        }
         let mut group: SignerGroup = object(json!({"metadata": {"name": self.name}, "spec": spec}))?;
         group.spec.api.inherit_services.extend(self.succeeds.clone().filter(|_| self.inherit_service));
         Ok(group)
@@ -111,7 +114,7 @@ impl Init {
     fn own_nodes(&self, member: &str, local: &[&str]) -> Result<Vec<String>> {
         if self.node.is_empty() && self.directory.dir.is_some() {
             let position = local.iter().take_while(|name| **name != member).count();
-            return Ok(vec![manifests::node_url(self.network(), &self.namespace, position)?]);
+            return Ok(vec![manifests::node_url(self.network(), &self.namespace, &self.name, position)?]);
         }
         let own = self.nodes_for(Some(member));
         ensure!(

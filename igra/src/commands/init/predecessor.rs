@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 
 use crate::{
     cluster::{ClusterFlags, is_forbidden},
-    keys::member,
+    keys::{certificate, member},
 };
 
 /// The fields of a SignerGroup that are about its own wallet, or about this moment.
@@ -25,6 +25,8 @@ pub struct Predecessor {
     pub group: SignerGroup,
     pub wallet: Group,
     pub owners: Option<Owners>,
+    /// Nobody can add names to such a certificate, so the successor gets its own.
+    pub has_self_signed_certificate: bool,
     policy: GroupPolicy,
 }
 
@@ -50,7 +52,14 @@ impl Predecessor {
             ensure!(pin.is_none() || pin == signed.as_ref().map(|signed| signed.owners().hash()), edited);
         }
         ensure!(signed.is_none() || rules_as_signed(&policy.spec).is_ok(), edited);
-        Ok(Self { owners: signed.map(|signed| signed.owners().clone()), group, wallet, policy })
+        let has_self_signed_certificate = certificate::is_self_signed(&cluster, &group).await?;
+        Ok(Self {
+            owners: signed.map(|signed| signed.owners().clone()),
+            has_self_signed_certificate,
+            group,
+            wallet,
+            policy,
+        })
     }
 
     pub fn policy_for(&self, name: &str) -> GroupPolicy {

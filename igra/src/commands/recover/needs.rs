@@ -11,7 +11,7 @@ use serde_json::json;
 use crate::{
     cluster::Cluster,
     keys::companion::{CompanionSecret, Given, command_for},
-    terminal::Progress,
+    terminal::{Progress, in_words},
 };
 
 /// Fails with everything that would keep these members from starting, or from getting the backup.
@@ -24,7 +24,7 @@ pub async fn check(cluster: &Cluster, group: &SignerGroup, members: &[String]) -
     for name in missing(cluster, pulls).await? {
         Progress::new().warn(format!("the image pull Secret {name} does not exist in namespace {namespace}"));
     }
-    let mounted = local().flat_map(|it| &it.key_password_secret_ref).chain(&spec.api.tls_secret_ref);
+    let mounted = local().flat_map(|it| &it.key_password_secret_ref);
     let secrets = missing(cluster, mounted.map(|it| it.name.clone())).await?;
     let mut steps = Vec::from_iter(secrets.iter().map(|name| format!("create the Secret {name}")));
     for member in members {
@@ -42,26 +42,34 @@ pub async fn check(cluster: &Cluster, group: &SignerGroup, members: &[String]) -
 }
 
 /// Gives each companion a Secret with a token that works. Returns the steps that are left to the person, because the group
-/// is recovered even if this fails.
+/// is recovered even if this fails. `from` is the location of the backups, as the person has typed it.
 pub async fn provide_companions(
     cluster: &Cluster,
     group: &SignerGroup,
-    mut for_backup: Given,
-    yes: bool,
+    (from, mut for_backup): (&str, Given),
+    has_new_tokens: bool,
 ) -> Result<Vec<String>> {
     let (spec, mut steps) = (&group.spec, Vec::new());
     for role in Role::declared(spec) {
+        if !has_new_tokens
+            && missing(cluster, [role.object_name(&group.name_any())].into_iter()).await?.is_empty()
+        {
+            continue;
+        }
         let given = if role == Role::Backup { mem::take(&mut for_backup) } else { Given::default() };
         let provided = async {
             let mut secret = CompanionSecret::read(cluster, group, role, given).await?;
-            // A Secret that has survived knows better what was allowed than a backup of the SignerGroup.
+            // An editor may have changed the settings, so --yes allows only the usual ones.
             if secret.is_new() {
-                secret.allow(&[], yes)?;
+                secret.allow(&[], secret.is_usual_backup_to(from))?;
             }
             secret.write(&Progress::new()).await
         };
-        if provided.await.is_err() {
-            steps.push(format!("Create the Secret of the {}: {}", role.noun(), command_for(role, group)));
+        if let Err(error) = provided.await {
+            let (noun, command) = (role.noun(), command_for(role, group));
+            Progress::new()
+                .warn(format!("the {noun} does not work until you run `{command}`: {}", in_words(&error)));
+            steps.push(format!("Create the Secret of the {noun}: {command}"));
         }
     }
     let apart = spec.reserve.iter().map(|job| job.key_secret_ref.name.clone());

@@ -17,7 +17,7 @@ use crate::{
     backup::{AwaitedPolicy, Hold, Saved, is_needless_stop},
     cluster::{Cluster, Mark, Suspension, apply, ready},
     connect::{PodExec, Signer, exec, group_view},
-    keys::{Credentials, Tokens, card::person},
+    keys::{Credentials, Tokens, card::person, certificate},
     policy::confirmation::Order,
     terminal::{Progress, confirm, in_words, now, time},
 };
@@ -53,6 +53,12 @@ impl Recovery<'_> {
             restored.members.join(", "),
             cluster.namespace
         ));
+        if let Some(name) = certificate::provide(cluster, group).await? {
+            self.progress.warn(format!(
+                "the Secret {name} was lost, and now has a self-signed certificate. Put your own certificate \
+                 into it, or repeat `igra token new --out` for each application"
+            ));
+        }
         let mut has_new_tokens = false;
         // Tokens are in no backup, where a withdrawn one would live on.
         if let Some(tokens) = &group.spec.api.tokens_secret_ref

@@ -60,6 +60,11 @@ impl Application {
     ) -> Result<()> {
         let (wallet, progress) =
             (group_of(&group.spec).context("the SignerGroup is not valid")?, Progress::new());
+        ensure!(
+            !file.with_file_name("kustomization.yaml").exists(),
+            "{} would put a token and a key into a directory that is meant for Git: choose another place",
+            file.display()
+        );
         let old = file.exists().then(|| Connection::read(file)).transpose()?;
         ensure!(
             old.iter()

@@ -108,23 +108,15 @@ async fn lose_disks(shell: &Shell<'_>) -> Result<()> {
 }
 
 async fn recover(shell: &Shell<'_>) -> Result<()> {
-    let recover = format!("{RECOVER} --yes");
-    shell
-        .run(
-            r#"for file in crt key; do
-                 kubectl get secret fund-tls -n fund -o "jsonpath={.data.tls\.$file}" | base64 -d > tls.$file
-               done
-               kubectl delete secret fund-tls -n fund"#,
-        )
-        .await?;
-    shell.refused(&recover, "first create the Secret fund-tls").await?;
-    shell.run("kubectl create secret tls fund-tls -n fund --cert tls.crt --key tls.key").await?;
+    let recover = format!("{RECOVER} --bucket-env s3.env --yes");
+    shell.run("kubectl delete secret fund-tls fund--backup -n fund").await?;
     for step in ["the timelock runs at", "repeat every cancel"] {
         shell.kill_at(&recover, step).await?;
     }
     let told = shell.run(&recover).await?;
     ensure!(told.contains("The group is frozen") && !told.contains("Create the Secret"), "{told}");
-    Ok(())
+    shell.run("kubectl annotate pods --all -n fund tokens=new").await?;
+    shell.back_up_now(GROUP).await
 }
 
 async fn prints(shell: &Shell<'_>, command: &str, texts: &[&str]) -> Result<()> {

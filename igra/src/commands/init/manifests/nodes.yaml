@@ -1,14 +1,19 @@
-# The nodes have their own namespace, so that they stay apart from the keys, and outlive the group.
+# The nodes have their own namespace, so that they stay apart from the keys. A successor of the group inherits
+# their URLs, so move this file to its directory before you delete this one.
 apiVersion: v1
 kind: Namespace
 metadata:
-  name: GROUP_NAMESPACE-kaspa
+  name: NODE_NAMESPACE
   labels: {pod-security.kubernetes.io/enforce: restricted}
+  # Deleting the namespace deletes the chain.
+  annotations:
+    kustomize.toolkit.fluxcd.io/prune: disabled
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
 ---
 # A Kaspa node's gRPC port has no authentication.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
-metadata: {name: kaspad, namespace: GROUP_NAMESPACE-kaspa}
+metadata: {name: kaspad, namespace: NODE_NAMESPACE}
 spec:
   podSelector: {}
   ingress:
@@ -18,7 +23,7 @@ spec:
 ---
 apiVersion: v1
 kind: Service
-metadata: {name: kaspad, namespace: GROUP_NAMESPACE-kaspa}
+metadata: {name: kaspad, namespace: NODE_NAMESPACE}
 spec:
   clusterIP: None
   selector: {app.kubernetes.io/name: kaspad}
@@ -27,7 +32,7 @@ spec:
 ---
 apiVersion: apps/v1
 kind: StatefulSet
-metadata: {name: kaspad, namespace: GROUP_NAMESPACE-kaspa}
+metadata: {name: kaspad, namespace: NODE_NAMESPACE}
 spec:
   replicas: NODE_COUNT
   podManagementPolicy: Parallel
