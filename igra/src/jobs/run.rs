@@ -79,7 +79,7 @@ pub async fn keep_connected<J>(
     mut work: impl AsyncFnMut(&mut J, &Kaspad) -> Result<Infallible>,
     failed: impl Fn(&mut J, String),
 ) -> Infallible {
-    let mut nodes = kaspad.on(network);
+    let mut nodes = kaspad.on(network).leaving_slow_ones();
     loop {
         let error = match nodes.connect().await {
             Ok(node) => {

@@ -9,7 +9,7 @@ use std::{
 use anyhow::{Result, bail};
 use clap::Args;
 use igra_group::Network;
-use igra_tx::node::{Lag, Progress};
+use igra_tx::node::{BlockAge, Lag, Progress};
 
 use super::Kaspad;
 use crate::terminal::{in_words, now};
@@ -35,12 +35,16 @@ pub struct Nodes {
 pub(super) struct SharedProgress {
     started: Instant,
     progress: Arc<Mutex<Progress>>,
+    block_age: Option<Arc<Mutex<BlockAge>>>,
 }
 
 impl NodeFlags {
     pub fn on(&self, network: Network) -> Nodes {
-        let progress =
-            SharedProgress { started: Instant::now(), progress: Arc::new(Progress::on(network).into()) };
+        let progress = SharedProgress {
+            started: Instant::now(),
+            progress: Arc::new(Progress::on(network).into()),
+            block_age: None,
+        };
         Nodes { urls: self.node.clone(), network, progress }
     }
 
@@ -51,6 +55,12 @@ impl NodeFlags {
 }
 
 impl Nodes {
+    /// Only jobs do this. A command such as `igra reserve lock` is better off with a slow node than with none.
+    pub fn leaving_slow_ones(mut self) -> Self {
+        self.progress.block_age = Some(Arc::default());
+        self
+    }
+
     /// Connects to the next Kaspa node for which [`Kaspad::daa_score`] succeeds.
     pub async fn connect(&mut self) -> Result<Kaspad> {
         let mut causes = Vec::new();
@@ -72,15 +82,19 @@ impl SharedProgress {
     }
 
     pub(super) fn needs_age(&self) -> bool {
-        self.lock().needs_age(self.started.elapsed())
+        self.block_age().is_some_and(|age| age.is_due(self.started.elapsed()))
     }
 
     pub(super) fn note_age(&self, made_seconds: u64) -> Result<(), Lag> {
-        self.lock().note_age(made_seconds, now(), self.started.elapsed())
+        self.block_age().map_or(Ok(()), |mut age| age.note(made_seconds, now(), self.started.elapsed()))
     }
 
     pub(super) fn awaits_block(&self) -> bool {
         self.lock().awaits_block()
+    }
+
+    fn block_age(&self) -> Option<MutexGuard<'_, BlockAge>> {
+        Some(self.block_age.as_ref()?.lock().expect("nobody panics while noting a timestamp"))
     }
 
     fn lock(&self) -> MutexGuard<'_, Progress> {

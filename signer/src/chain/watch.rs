@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 use backoff::{ExponentialBackoff, ExponentialBackoffBuilder, backoff::Backoff};
 use igra_core::{BlockId, ChainUpdate, Input, UnixSeconds};
 use igra_group::{Group, Network};
-use igra_tx::node::{Lag, Progress};
+use igra_tx::node::{BlockAge, Lag, Progress};
 use tokio::{sync::mpsc, time::sleep};
 
 use super::{
@@ -71,6 +71,7 @@ pub(super) struct Watch {
     /// The endpoint of the last round that succeeded, or else the first one.
     in_use: String,
     progress: Progress,
+    block_age: BlockAge,
     started: Instant,
     /// The last timeout or lag, until a round succeeds. A slow or stalled node still says at once that it is synced.
     lasting_error: Option<NodeError>,
@@ -130,6 +131,7 @@ impl Watch {
             place: None,
             clock: ClockCheck::default(),
             progress: Progress::on(group.network()),
+            block_age: BlockAge::default(),
             started: Instant::now(),
             lasting_error: None,
         }
@@ -221,7 +223,7 @@ impl Watch {
                 let made = self.place.map_or(asked_utc, |place| place.made);
                 self.progress
                     .note(line.endpoint(), health.virtual_daa, asked)
-                    .and_then(|()| self.progress.note_age(made.0, asked_utc.0, asked))
+                    .and_then(|()| self.block_age.note(made.0, asked_utc.0, asked))
                     .map_err(|lag| line.lagging(lag))?;
                 if self.progress.awaits_block() {
                     return Ok(next);

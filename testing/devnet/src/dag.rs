@@ -81,15 +81,15 @@ impl Dag {
         node.dial(p2p.address()).await
     }
 
-    /// Gives a node all headers, and then their blocks slowly, until [`Dag::heal`]. A real download passes through the same
-    /// states, but with a short chain too quickly for a signer to meet them.
-    pub(crate) fn trickle(&mut self, peer: usize) {
+    /// Gives a node a block after each pause, until [`Dag::heal`]. A real download begins with all headers, and passes
+    /// through the same states, but with a short chain too quickly for a signer to meet them.
+    pub(crate) fn trickle(&mut self, peer: usize, headers_first: bool, pause: Duration) {
         let Peer { node, healing, .. } = &mut self.peers[peer];
         let (node, hub) = (node.handle(), self.hub.handle());
         healing.spawn(async move {
-            let mut result = node.learn_headers_of(&hub).await;
+            let mut result = if headers_first { node.learn_headers_of(&hub).await } else { Ok(()) };
             while result.is_ok() {
-                result = hand_over(&node, &hub, 2 * BLOCK_INTERVAL).await;
+                result = hand_over(&node, &hub, pause).await;
             }
             tracing::warn!(?result, "a node gets no more blocks");
         });

@@ -22,7 +22,7 @@ pub(super) enum Kind {
     Mute,
     /// The node gets no blocks, keeps its peer, and says that it is synced.
     Stall,
-    /// The node gets blocks more slowly than they are made.
+    /// The node gets blocks more slowly than they are made, and relays no transactions.
     Lag,
     /// The node loses its blocks, and fetches them slowly until the fault ends.
     Resync,

@@ -22,7 +22,7 @@ pub(super) const FORWARDERS_NODES: &[usize] = &[1, 2];
 
 const FUNDS: Sompi = Sompi(100_000 * SOMPI_PER_KAS);
 const READY_WITHIN: Duration = Duration::from_secs(120);
-/// A node fetches one block in each round trip, so with this one it falls further and further behind.
+/// A node fetches one block in each round trip, so with this one its download is slow.
 const SLOW: Flow = Flow::Delayed(Duration::from_millis(600));
 
 /// Everything that runs. It must be stopped with [`Site::stop`].
@@ -96,10 +96,14 @@ impl Site {
             Kind::Mute => self.dag.peers[member].rpc.set(during(Flow::Held)),
             Kind::Stall | Kind::Lag | Kind::Resync | Kind::CatchUp if !begins => self.dag.heal(member).await,
             Kind::Stall => self.dag.disturb(member, Flow::Held).await?,
-            Kind::Lag => self.dag.disturb(member, SLOW).await?,
+            Kind::Lag => {
+                // Over a slow link, a node would keep up by downloading many blocks at once.
+                self.dag.disturb(member, Flow::Held).await?;
+                self.dag.trickle(member, false, Duration::from_millis(300));
+            }
             Kind::CatchUp => {
                 self.dag.empty(member).await?;
-                self.dag.trickle(member);
+                self.dag.trickle(member, true, Duration::from_millis(200));
             }
             Kind::Resync => {
                 self.dag.empty(member).await?;
