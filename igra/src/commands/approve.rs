@@ -86,10 +86,7 @@ impl Approve {
             return self.sign_alone(&mut asked, key);
         }
         asked.resource.iter().for_each(|resource| self.from.default_to(&resource.spec));
-        ensure!(
-            !self.from.knows_only_own_key(),
-            "to verify the other signatures, add --policy with the signers' policy.yaml"
-        );
+        self.from.check_has_policy("verifying the other signatures")?;
         let payer = self.from.open().await;
         let mut payer =
             payer.map_err(|error| anyhow!("{}\nTo sign without a cluster, use --key.", in_words(&error)))?;

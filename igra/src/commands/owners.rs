@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, bail, ensure};
 use clap::{Args, Subcommand};
 use igra_config::SignedPolicy;
 use igra_crds::{ConditionType, SignerGroup, convert::signed_policy};
@@ -85,21 +85,35 @@ impl Set {
         let owners = signed.binding().owners;
         let chosen = replacement::choose(&cluster, &group, &self.member, &progress).await?;
         self.wrapping.check_serves(chosen.len())?;
-        let mut left = Vec::new();
+        let (mut left, mut pins) = (Vec::new(), Vec::new());
         for other in
             group.spec.members.iter().filter(|other| chosen.iter().all(|(it, _)| it.name != other.name))
         {
             let Some(local) = &other.local else { continue };
             let found = member::find(&cluster, &local.key_secret_ref.name).await?;
+            pins.extend(found.as_ref().and_then(|found| found.owners));
             left.extend(
                 found.is_none_or(|found| found.owners != Some(owners)).then_some(other.name.as_str()),
             );
         }
-        let mut members = Vec::new();
+        let mut opened = Vec::new();
         for member in chosen {
             let member =
                 Replacement::open(&cluster, &group, member, &self.backup, &self.passphrase, &self.wrapping);
-            members.push(self.prepare(member.await?, owners).await?);
+            let member = member.await?;
+            pins.extend(member.found.iter().filter_map(|found| found.owners).chain(member.pin()));
+            opened.push(member);
+        }
+        // An old copy of a key has no pin, so every Secret counts too.
+        if let Some(old) = pins.into_iter().find(|old| *old != owners && self.replace != Some(*old)) {
+            bail!(
+                "a member is pinned to different owners from those of this policy. If enough of the current \
+                 owners have told you to replace them, add --replace {old}"
+            );
+        }
+        let mut members = Vec::new();
+        for member in opened {
+            members.push(self.prepare(member, owners).await?);
         }
         // A member that an interrupted run left stopped comes first, so that two are never away.
         members.sort_by_key(|(member, secret)| (!member.was_interrupted(), secret.is_some()));
@@ -162,15 +176,6 @@ impl Set {
         owners: Digest,
     ) -> Result<(Replacement<'a>, Option<Secret>)> {
         let name = member.name;
-        // An old copy of the keys has no pin, although the member has one.
-        let pins = [member.found.as_ref().and_then(|found| found.owners), member.pin()];
-        if let Some(old) = pins.into_iter().flatten().find(|old| *old != owners) {
-            ensure!(
-                self.replace == Some(old),
-                "{name} is pinned to different owners from those of this policy. If enough of the current \
-                 owners have told you to replace them, add --replace {old}"
-            );
-        }
         let member = member.pinned(owners);
         if member.is_current() {
             return Ok((member, None));

@@ -93,6 +93,9 @@ pub struct Pay {
 
 impl Pay {
     pub async fn run(self) -> Result<()> {
+        if self.file.is_some() {
+            self.from.check_has_policy("finding a list's earlier payments")?;
+        }
         let mut payer = self.from.open().await?;
         let timeout: Duration = self.timeout.into();
         ensure!(

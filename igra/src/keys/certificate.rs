@@ -6,12 +6,9 @@ use k8s_openapi::api::core::v1::Secret;
 use kube::ResourceExt;
 use serde_json::json;
 
-use crate::{
-    cluster::{Cluster, is_forbidden},
-    connect::hosts,
-    keys::member,
-};
+use crate::{cluster::Cluster, connect::hosts, keys::member};
 
+/// An annotation with the hash of the certificate, because it stays when somebody replaces that.
 const SELF_SIGNED: &str = "igra.dev/self-signed";
 
 /// Creates the group's TLS Secret if it is missing, and then returns its name.
@@ -19,12 +16,18 @@ pub async fn provide<'a>(cluster: &Cluster, group: &'a SignerGroup) -> Result<Op
     let Some(name) = group.spec.api.tls_secret_ref.as_ref().map(|secret| &secret.name) else {
         return Ok(None);
     };
-    if annotated(cluster, name).await?.is_some() {
+    if cluster
+        .api::<Secret>()
+        .get_metadata_opt(name)
+        .await
+        .with_context(|| format!("could not look up the Secret {name}"))?
+        .is_some()
+    {
         return Ok(None);
     }
     let made = rcgen::generate_simple_self_signed(hosts::all(group, &cluster.namespace))?;
     let secret = json!({
-        "metadata": {"name": name, "annotations": {SELF_SIGNED: "true"}},
+        "metadata": {"name": name, "annotations": {SELF_SIGNED: blake3::hash(made.cert.pem().as_bytes()).to_string()}},
         "type": "kubernetes.io/tls",
         "stringData": {"tls.crt": made.cert.pem(), "tls.key": made.signing_key.serialize_pem()},
     });
@@ -35,15 +38,13 @@ pub async fn provide<'a>(cluster: &Cluster, group: &'a SignerGroup) -> Result<Op
 /// Whether [`provide`] has created the group's certificate, as far as this person may know.
 pub async fn is_self_signed(cluster: &Cluster, group: &SignerGroup) -> Result<bool> {
     let Some(secret) = &group.spec.api.tls_secret_ref else { return Ok(false) };
-    match annotated(cluster, &secret.name).await {
-        Err(error) if is_forbidden(&error) => Ok(false),
-        found => Ok(found? == Some(true)),
-    }
-}
-
-/// `None` if there is no such Secret.
-async fn annotated(cluster: &Cluster, name: &str) -> Result<Option<bool>> {
-    let found = cluster.api::<Secret>().get_metadata_opt(name).await;
-    let found = found.with_context(|| format!("could not look up the Secret {name}"))?;
-    Ok(found.map(|secret| secret.annotations().contains_key(SELF_SIGNED)))
+    let found = match cluster.api::<Secret>().get_opt(&secret.name).await {
+        Err(kube::Error::Api(status)) if status.is_forbidden() => None,
+        found => found.with_context(|| format!("could not read the Secret {}", secret.name))?,
+    };
+    Ok(found.is_some_and(|found| {
+        let certificate = found.data.as_ref().and_then(|files| files.get("tls.crt"));
+        let hash = certificate.map(|certificate| blake3::hash(&certificate.0).to_string());
+        hash.is_some() && found.annotations().get(SELF_SIGNED) == hash.as_ref()
+    }))
 }

@@ -125,10 +125,8 @@ impl<'a> CompanionSecret<'a> {
     pub fn allow(&mut self, more: &[String], yes: bool) -> Result<()> {
         let old = self.text(ALLOW);
         let entries = entries_for(self.role, &self.group.spec, &old, more);
-        let new = entries.iter().filter(|it| !old.split_whitespace().any(|known| known == *it));
-        let new = Vec::from_iter(new.map(String::as_str)).join(" ");
-        if !new.is_empty() {
-            eprintln!("The settings of the {}: {}", self.role.noun(), text::visible(&new));
+        if !entries.iter().all(|entry| old.split_whitespace().any(|known| known == entry)) {
+            eprintln!("The settings of the {}: {}", self.role.noun(), text::visible(&entries.join(" ")));
             confirm::ask("Anyone who can edit the SignerGroup can have set these. Allow them?", yes)?;
         }
         self.set_entries(&entries);
@@ -142,8 +140,16 @@ impl<'a> CompanionSecret<'a> {
 
     /// The token is registered first, so after an interruption the next run finds a token that is not, and replaces it.
     pub async fn write(mut self, progress: &Progress) -> Result<()> {
-        let has_new_token = self.provide_token().await?;
+        let has_new_token = !self.has_working_token().await?;
+        if has_new_token {
+            self.replace_token().await?;
+        }
         let name = &self.name;
+        for key in self.found.iter().flat_map(|it| &it.data).flat_map(BTreeMap::keys) {
+            if !self.data.contains_key(key) {
+                progress.warn(format!("the Secret {name} no longer has {key}"));
+            }
+        }
         let mut secret = self.found.clone().unwrap_or_default();
         (secret.metadata.name, secret.data) = (Some(name.clone()), Some(self.data.clone()));
         match &self.found {
@@ -169,28 +175,25 @@ impl<'a> CompanionSecret<'a> {
         Ok(())
     }
 
-    /// Returns whether the token is new. One that was revoked never comes back.
-    async fn provide_token(&mut self) -> Result<bool> {
-        let (roles, hash) = (token_roles(self.role), self.token_hash());
-        let mut tokens = match self.group.spec.api.tokens_secret_ref {
-            Some(_) => Some(Tokens::read(self.cluster, self.group).await?),
-            None => None,
-        };
-        let works = match &tokens {
-            Some(tokens) => (tokens.file.entries()?.iter())
-                .any(|it| it.hash == hash && roles.iter().all(|role| it.roles.contains(role))),
-            None => self.data.contains_key(TOKEN),
-        };
-        if works {
-            return Ok(false);
+    pub async fn has_working_token(&self) -> Result<bool> {
+        if self.group.spec.api.tokens_secret_ref.is_none() {
+            return Ok(self.data.contains_key(TOKEN));
         }
+        let entries = Tokens::read(self.cluster, self.group).await?.file.entries()?;
+        let own = entries.iter().find(|entry| entry.hash == self.token_hash());
+        Ok(own.is_some_and(|own| token_roles(self.role).iter().all(|role| own.roles.contains(role))))
+    }
+
+    /// A token that was revoked never comes back.
+    async fn replace_token(&mut self) -> Result<()> {
         self.data.insert(TOKEN.to_owned(), ByteString(new_token().as_bytes().to_vec()));
-        if let Some(mut tokens) = tokens.take() {
-            tokens.file.remove(&self.name)?;
-            tokens.file.add(&token_entry(&self.name, self.token_hash(), roles))?;
-            tokens.write().await?;
+        if self.group.spec.api.tokens_secret_ref.is_none() {
+            return Ok(());
         }
-        Ok(true)
+        let mut tokens = Tokens::read(self.cluster, self.group).await?;
+        tokens.file.remove(&self.name)?;
+        tokens.file.add(&token_entry(&self.name, self.token_hash(), token_roles(self.role)))?;
+        tokens.write().await
     }
 
     fn set_entries(&mut self, entries: &[String]) {

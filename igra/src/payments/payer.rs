@@ -5,7 +5,7 @@ use std::{collections::BTreeSet, path::PathBuf};
 use anyhow::{Result, ensure};
 use clap::Args;
 use igra_api::GroupAnswer;
-use igra_config::{ApiSource, PolicyFile, SourceRule};
+use igra_config::PolicyFile;
 use igra_crds::convert::group_of;
 use igra_group::GroupId;
 
@@ -57,9 +57,11 @@ impl PayerFlags {
         self.source.get_or_insert_with(|| spec.source.clone());
     }
 
-    /// Whether the policy's other approvers are unknown.
-    pub fn knows_only_own_key(&self) -> bool {
-        self.policy.is_none() && self.target.urls.connection.is_some()
+    /// Fails with only a connection file, which does not know the policy's other sources and approvers.
+    pub fn check_has_policy(&self, work: &str) -> Result<()> {
+        let has_policy = self.policy.is_some() || self.target.urls.connection.is_none();
+        ensure!(has_policy, "{work} needs the whole policy: add --policy with the signers' policy.yaml");
+        Ok(())
     }
 
     pub async fn open(&self) -> Result<Payer> {
@@ -68,14 +70,7 @@ impl PayerFlags {
                 self.at_urls(Rules { name: file.display().to_string(), policy: PolicyFile::load(file)? })
                     .await?
             }
-            (None, Some(connection)) => {
-                let mut payer = self.at_urls(Rules::of_connection(connection)?).await?;
-                // Other applications may use the same ids for other payments.
-                let others = payer.former_sources().await.into_iter();
-                let source = |name| SourceRule::new(name, ApiSource::signed_by(["another approver"]));
-                payer.rules.policy.sources.extend(others.map(source));
-                payer
-            }
+            (None, Some(connection)) => self.at_urls(Rules::of_connection(connection)?).await?,
             (None, None) if self.target.urls.are_given() => {
                 anyhow::bail!("--url needs --policy with the signers' policy.yaml")
             }

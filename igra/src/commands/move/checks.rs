@@ -144,6 +144,11 @@ pub async fn warnings(groups: (&ClusterGroup, &ClusterGroup), old: &[GroupAnswer
              members' own URLs, or they miss its last payments and late deposits: see \
              docs/guides/replace-a-member.md"
         ));
+        if certificate(groups.0) != certificate(groups.1) {
+            warnings.push(format!(
+                "the new group has another certificate: it must list {name}-api, and clients must trust it"
+            ));
+        }
     }
     if old.iter().all(|it| it.history().is_some_and(|history| history.incomplete.is_some())) {
         warnings.push(

@@ -51,11 +51,6 @@ pub async fn provide_companions(
 ) -> Result<Vec<String>> {
     let (spec, mut steps) = (&group.spec, Vec::new());
     for role in Role::declared(spec) {
-        if !has_new_tokens
-            && missing(cluster, [role.object_name(&group.name_any())].into_iter()).await?.is_empty()
-        {
-            continue;
-        }
         let given = if role == Role::Backup { mem::take(&mut for_backup) } else { Given::default() };
         let provided = async {
             let mut secret = CompanionSecret::read(cluster, group, role, given).await?;
@@ -63,6 +58,8 @@ pub async fn provide_companions(
             if secret.is_new() {
                 secret.allow(&[], secret.is_usual_backup_to(from))?;
             }
+            let may_get_token = secret.is_new() || has_new_tokens || secret.has_working_token().await?;
+            ensure!(may_get_token, "its token was revoked or lost");
             secret.write(&Progress::new()).await
         };
         if let Err(error) = provided.await {
