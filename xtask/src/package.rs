@@ -70,6 +70,7 @@ impl Package {
         if let Some(file) = foreign_file(&self.out) {
             bail!("{} is not from an earlier run: name another folder with --out", file.display());
         }
+        images::check_libc()?;
         if self.push {
             push::prepare(places, &self.registry)?;
         }

@@ -117,8 +117,9 @@ impl Init {
             return Ok(vec![manifests::node_url(self.network(), &self.namespace, &self.name, position)?]);
         }
         let own = self.nodes_for(Some(member));
+        let inherits = self.old.iter().any(|old| old.has_node_for(member));
         ensure!(
-            !own.is_empty() || !self.nodes_for(None).is_empty() || self.old.is_some(),
+            !own.is_empty() || !self.nodes_for(None).is_empty() || inherits,
             "{member} has no Kaspa node: add --node {member}=grpc://HOST:PORT"
         );
         Ok(own)

@@ -62,6 +62,13 @@ impl Predecessor {
         })
     }
 
+    /// Whether a new member with this name inherits a Kaspa node.
+    pub fn has_node_for(&self, member: &str) -> bool {
+        let spec = &self.group.spec;
+        let namesake = spec.members.iter().find(|it| it.name == member).and_then(|it| it.local.as_ref());
+        spec.kaspa_node.is_some() || namesake.is_some_and(|local| local.kaspa_node.is_some())
+    }
+
     pub fn policy_for(&self, name: &str) -> GroupPolicy {
         let mut spec = self.policy.spec.clone();
         (spec.successor, spec.signed) = (None, None);
