@@ -53,6 +53,7 @@ tests:
   - {series: 'igra_vault_failing{namespace="treasury", group="desk", member="alpha"}', values: 0+0x8 1 1 0}
   - {series: 'igra_vault_failing{namespace="treasury", group="desk", member="beta"}', values: 0 1+0x10}
   alert_rule_test:
+  - {alertname: IgraVaultFailing, eval_time: 4m, exp_alerts: []}
   - alertname: IgraVaultFailing
     eval_time: 10m
     exp_alerts:
