@@ -56,7 +56,7 @@ async fn a_renewed_certificate_is_served_without_a_restart_and_a_broken_one_is_n
     world.eventually(advises).await;
     assert!(!world.command(&trusting("first")).output().await.unwrap().status.success());
 
-    let signing = "openssl x509 -in second.crt -key second.key -days -1 -out expired.crt";
+    let signing = "openssl x509 -in second.crt -key second.key -days 0 -out expired.crt";
     world.shell(&format!("{signing}; cp expired.crt tls.crt")).await;
     await_check(&world, "expired at").await;
     assert!(world.fleet.signers[0].api.is_ready().await);
