@@ -39,7 +39,7 @@ pub async fn runs_its_companions(stage: &Stage) -> Result<String> {
     let _s3 = S3::start(&stage.environment, &shell.folder).await?;
     let origin = Origin::with_exit(shell, payee, EXIT).await?;
     let add_source =
-        |policy: String| policy.replace("  sources:\n", &format!("  sources:\n  - {}\n", origin.source));
+        |policy: String| policy.replacen("  sources:\n", &format!("  sources:\n  - {}\n", origin.source), 1);
     follow_the_guide(shell, payee, true, add_source).await?;
     transit::all_are_wrapped(shell, 4).await?;
     progress.say("the sample is Ready, and has a backup");

@@ -208,7 +208,10 @@ impl Directory<'_> {
 /// The policy with an unsigned `spec.signed`, so that the owners need no further file.
 fn write_draft(path: &Path, text: &str, owners: &Owners, group: &SignerGroup) -> Result<()> {
     let unsigned = tempfile::NamedTempFile::new()?;
-    fs::write(&unsigned, text)?;
+    fs::write(
+        &unsigned,
+        format!("# Do not edit spec.signed: `igra policy sign` writes it from the other fields.\n{text}"),
+    )?;
     let Document::Resource { yaml, rules, .. } = Document::read(unsigned.path())? else {
         unreachable!("the template is a GroupPolicy");
     };
