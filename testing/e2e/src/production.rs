@@ -77,11 +77,14 @@ async fn follow_the_guide(
         commands_in(&scripts.concat()) <= MOST_COMMANDS,
         "the guide has more than {MOST_COMMANDS} commands"
     );
-    // This cluster cannot pull kaspad, has images without digests, and cannot wait for mainnet's depths.
-    let accepted = format!("shared-nodes,image,depths{}", if has_vault { "" } else { ",plain-keys" });
+    // This cluster cannot pull kaspad, and cannot wait for mainnet's depths.
+    let accepted = format!("shared-nodes,depths{}", if has_vault { "" } else { ",plain-keys" });
     let here = [
         ("treasury", group.to_owned()),
-        ("mainnet", "simnet --no-passphrase".to_owned()),
+        ("mainnet", "simnet".to_owned()),
+        ("igra keygen", "igra keygen --no-passphrase".to_owned()),
+        ("--keys", "--passphrase-file passphrase --keys".to_owned()),
+        ("--dir", "--passphrase-file passphrase --dir".to_owned()),
         ("igra init", format!("igra init --node $NODE --storage 1Gi --approver desk {vault}")),
         ("BUCKET", BUCKET.to_owned()),
         ("policy sign", "policy sign --yes".to_owned()),
@@ -94,6 +97,7 @@ async fn follow_the_guide(
         shell.run(&format!("{login}\n{script}")).await
     };
     fs::write(shell.folder.join("owners.yaml"), blocks(&page, "yaml").next().unwrap_or_default())?;
+    fs::write(shell.folder.join("passphrase"), "correct horse battery staple\n")?;
     follow(name_owners).await?;
     follow(create).await?;
     shell.edit("production/group.yaml", |spec| {
