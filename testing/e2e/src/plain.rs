@@ -54,7 +54,7 @@ pub async fn comes_back_from_a_locked_bucket(stage: &Stage) -> Result<String> {
     let told = stage.with_more_blocks(shell.run(&after)).await?;
     ensure!(told.contains("first was paid earlier"), "{told}");
     shell.has_coins(shop, 2).await?;
-    stage.with_more_blocks(gets_owners(shell, &pay("third"))).await?;
+    stage.with_more_blocks(gets_owners(shell, &pay("third --key cy.key"))).await?;
     shell.has_coins(shop, 3).await?;
     shell.lose_namespace().await?;
     Ok("backed up over a private CA and without bulk deletes; recovered and pinned from key files".to_owned())
@@ -63,6 +63,11 @@ pub async fn comes_back_from_a_locked_bucket(stage: &Stage) -> Result<String> {
 /// The first member has a Secret that a person made, and the others have those of the recovery.
 async fn gets_owners(shell: &Shell<'_>, pay: &str) -> Result<String> {
     let set = "igra owners set policy.yaml --group plain --backup . --no-passphrase --yes";
+    let source = json!({"name": "treasury-api", "api": {"approvers": ["cy"], "approvals": 1}});
+    let signed_requests = json!({"spec": {"sources": [source]}});
+    shell
+        .run(&format!("kubectl patch grouppolicy plain -n plain --type merge --patch '{signed_requests}'"))
+        .await?;
     name_owners(shell, None).await?;
     shell.run(&commands(shell, "2. Sign the current policy")?).await?;
     let put_secret = async |files: &str| {
