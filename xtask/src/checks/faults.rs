@@ -1,6 +1,10 @@
 //! Runs `igra-devnet faults`, and shows that its checker finds the faults of an earlier signer.
 
-use std::{fs, path::PathBuf, process::Command};
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    process::Command,
+};
 
 use anyhow::{Result, ensure};
 
@@ -28,7 +32,9 @@ const BROKEN: [&str; 3] = ["settled-stays", "notices-stall", "uses-working-node"
 const SEED: &str = "1";
 
 pub fn check(bench: &Bench) -> Result<Report> {
-    let mut earlier = faults(bench, "faults-earlier", &["--faults", FAILOVER])?;
+    let devnet = optimised_devnet(bench)?;
+    let faults = |name, arguments: &[&str]| faults(bench, &devnet, name, arguments);
+    let mut earlier = faults("faults-earlier", &["--faults", FAILOVER])?;
     earlier.arg("--signer-bin").arg(earlier_signer(bench)?);
     shown_if_failed(bench, "faults-earlier", |log| {
         match logged(&mut earlier, log, "faults-earlier") {
@@ -44,18 +50,27 @@ pub fn check(bench: &Bench) -> Result<Report> {
         ("faults-slow", ["--faults", SLOW]),
         ("faults-random", ["--seed", SEED]),
     ] {
-        whole_output(bench, name, &mut faults(bench, name, &arguments)?)?;
+        whole_output(bench, name, &mut faults(name, &arguments)?)?;
     }
     Ok(Report::Passed)
 }
 
 /// The signers' logs and databases stay beside the run's log.
-fn faults(bench: &Bench, name: &str, arguments: &[&str]) -> Result<Command> {
+fn faults(bench: &Bench, devnet: &Path, name: &str, arguments: &[&str]) -> Result<Command> {
     let folder = bench.places.logs()?.join(name);
     places::remove(&folder)?;
-    let mut faults = command(workspace::built(bench.places, "igra-devnet")?, &["faults"]);
+    let mut faults = command(devnet, &["faults"]);
     faults.args(arguments).arg("--folder").arg(folder);
     Ok(faults)
+}
+
+/// The Kaspa nodes run inside `igra-devnet`. In a development build, an emptied node never catches up with a long chain.
+fn optimised_devnet(bench: &Bench) -> Result<PathBuf> {
+    let mut cargo = workspace::cargo(bench.places, &["build", "--release", "--workspace", "--locked"]);
+    cargo.args(["--bin", "igra-devnet", "--bin", "igra-signer", "--bin", "igra"]);
+    workspace::link_installed_rocksdb(bench.places, &mut cargo);
+    shown_if_failed(bench, "faults-release", |log| workspace::counted(&mut cargo, log, "release build"))?;
+    Ok(bench.places.target.join("release/igra-devnet"))
 }
 
 fn earlier_signer(bench: &Bench) -> Result<PathBuf> {
