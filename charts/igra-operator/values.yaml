@@ -103,6 +103,8 @@ prometheusRule:
   enabled: false
   # The labels by which your Prometheus selects the PrometheusRule.
   labels: {}
+  # The URL at which your team reads docs/runbook.md. Each alert then has a `runbook_url` that leads to its section.
+  runbookUrl: ""
 
 dashboards:
   # Creates a ConfigMap with the Grafana dashboards.

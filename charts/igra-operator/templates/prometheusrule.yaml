@@ -6,5 +6,10 @@ metadata:
   namespace: {{ .Release.Namespace }}
   labels: {{- include "igra-operator.labelsWith" (dict "root" . "more" .Values.prometheusRule.labels) | nindent 4 }}
 spec:
-  {{- .Files.Get "monitoring/rules.yaml" | nindent 2 }}
+  {{- $rules := .Files.Get "monitoring/rules.yaml" }}
+  {{- with .Values.prometheusRule.runbookUrl }}
+  {{- $both := printf "${0}\n${1}runbook_url: \"%s${2}\"" (replace "$" "$$" .) }}
+  {{- $rules = regexReplaceAll "(?m)^( +)runbook: [^#\\n]+(#.+)$" $rules $both }}
+  {{- end }}
+  {{- $rules | nindent 2 }}
 {{- end }}

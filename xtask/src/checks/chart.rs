@@ -36,14 +36,20 @@ pub fn check(bench: &Bench) -> Result<Report> {
     Ok(Report::Passed)
 }
 
-/// Checks that the chart contains the whole monitoring files. Helm reports no error if a template includes a missing
-/// file.
+/// Checks that the chart contains the whole monitoring files, and links each alert to the runbook. Helm reports no error
+/// if a template includes a missing file.
 fn monitoring_is_whole(bench: &Bench, tools: &Tools, chart: &Path) -> Result<()> {
     let mut template = command(&tools.helm, &["template", "igra"]);
     for part in ["serviceMonitor", "podMonitor", "prometheusRule", "dashboards"] {
         template.args(["--set", &format!("{part}.enabled=true")]);
     }
-    let rendered = output(template.arg(chart))?;
+    let runbook = "https://wiki.example.org/$1/runbook.md";
+    let rendered =
+        output(template.args(["--set", &format!("prometheusRule.runbookUrl={runbook}")]).arg(chart))?;
+    let links = rendered.matches(&format!("runbook_url: \"{runbook}#")).count();
+    if links != rendered.matches("- alert: ").count() {
+        bail!("only {links} alerts have a runbook_url");
+    }
     for file in ["rules.yaml", "dashboards/fleet.json", "dashboards/group.json"] {
         let text = places::read(&bench.places.root.join("manifests/monitoring").join(file))?;
         if let Some(line) = text.lines().find(|line| !rendered.contains(line)) {
