@@ -30,9 +30,12 @@ const NO_REGISTRY: &str = "igra.dev";
 const IMAGES: [&str; 3] = ["operator", "signer", "devnet"];
 /// It is in the folder unpacked too, so that the next command can use it.
 const CLI: &str = "igra";
+/// The manual, and the files that it links to or tells the reader to use.
+const MANUAL: [&str; 8] =
+    ["README.md", "CONTRIBUTING.md", "SECURITY.md", "LICENSE", "docs", "manifests", "charts", "clients"];
 const CHECKSUMS: &str = "SHA256SUMS";
 
-/// Make the files of a release: programs, images, chart, install.yaml, client packages, lists of crates, and checksums.
+/// Make the files of a release: programs, images, chart, install.yaml, client packages, manual, lists of crates, and checksums.
 #[derive(Args, Debug)]
 pub struct Package {
     /// The folder for the files. Those of an earlier run are replaced.
@@ -79,6 +82,7 @@ impl Package {
         let source = Source::of(places)?;
         let files = places.own_scratch("package")?;
         clients::pack(places, &source.time, &files)?;
+        pack_manual(places, &files)?;
         let programs = self.compile(places, &source)?;
         for program in PROGRAMS {
             archive(&programs, program, &source, &files)?;
@@ -196,6 +200,13 @@ fn pack_chart(
     Ok(chart)
 }
 
+fn pack_manual(places: &Places, files: &Path) -> Result<()> {
+    let name = format!("igra-manual-{VERSION}");
+    let mut git = command("git", &["archive", &format!("--prefix={name}/"), "--output"]);
+    git.arg(files.join(format!("{name}.tar.gz"))).arg("HEAD").args(MANUAL);
+    output(git.current_dir(&places.root)).map(drop)
+}
+
 fn archive(programs: &Path, program: &str, source: &Source, files: &Path) -> Result<()> {
     let file = files.join(format!("{program}-{VERSION}-linux-{}.tar.gz", std::env::consts::ARCH));
     let mut tar = command("tar", &["--create", "--use-compress-program=gzip -n", "--owner=0", "--group=0"]);
@@ -214,6 +225,7 @@ fn is_package(name: &str) -> bool {
     let archive = format!("-linux-{}.tar.gz", std::env::consts::ARCH);
     [CHECKSUMS, CLI, "install.yaml"].contains(&name)
         || has_form("igra-operator", ".tgz")
+        || has_form("igra-manual", ".tar.gz")
         || clients::ARCHIVES.into_iter().any(|(_, client, end)| has_form(client, end))
         || PROGRAMS.into_iter().any(|program| has_form(program, &archive) || has_form(program, ".cdx.json"))
         || IMAGES.into_iter().any(|image| has_form(&format!("{image}-image"), ".oci.tar"))
@@ -237,6 +249,7 @@ mod tests {
         let ours = [&archive, "signer-image-0.1.0.oci.tar", "igra-operator-0.1.0.tgz", "igra-0.1.0.cdx.json"];
         let others = ["alpha.yaml", "igra-keys.tar.gz", "igra-2026-12-26.tar.gz", "igra-2026.12.26.tgz"];
         assert_eq!((ours.map(is_package), others.map(is_package)), ([true; 4], [false; 4]));
+        assert!(is_package("igra-manual-0.3.0.tar.gz"));
         assert!(is_package("igra_client-0.2.0-py3-none-any.whl") && is_package("igra-client-0.2.0.tgz"));
     }
 
