@@ -54,7 +54,7 @@ export function checkedQuorum({ threshold, publicKeys: { length: size } }: Group
   return checkInteger("quorum", quorum ?? least, least, size);
 }
 
-/** One more than the dishonest members that the group tolerates (docs/protocol.md#parameters), and at least two. */
+/** One more than the dishonest members that the group tolerates (docs/internals/protocol.md#parameters), and at least two. */
 export function membersNeeded({ threshold, publicKeys: { length: size } }: Group, quorum: number): number {
   const tolerated = Math.min(threshold - 1, 2 * quorum - size - 1);
   return Math.min(Math.max(tolerated + 1, 2), size);

@@ -32,7 +32,7 @@ pub const EXAMPLES: &str = "Examples:
   igra check --dir production --accept plain-keys --output json
 
 The command fails if an item is unmet. For a running group, it also fails if an item could not be checked. Manifests
-cannot show every item, so with --dir an unknown item is no failure. docs/production-checklist.md lists what only a
+cannot show every item, so with --dir an unknown item is no failure. docs/go-to-production.md lists what only a
 person can judge.";
 
 #[derive(Args, Debug)]

@@ -2,7 +2,7 @@
 
 use std::{fs, path::Path};
 
-const TABLE: &str = "../../docs/reference/invariants.md";
+const TABLE: &str = "../../docs/internals/invariants.md";
 
 /// A row's number, and the tests that it names, each with the file in which it stands.
 fn row(line: &str) -> Option<(u8, Vec<(&str, &str)>)> {

@@ -1,6 +1,6 @@
 //! The rules that have one form in a GroupPolicy, in a signer's file, in its core and in its store.
 //!
-//! `docs/architecture.md` has the steps for a new rule. The records store a list of [`Stored`], so old ones stay readable.
+//! `docs/internals/architecture.md` has the steps for a new rule. The records store a list of [`Stored`], so old ones stay readable.
 
 use std::{collections::BTreeSet, fmt, io};
 

@@ -1,4 +1,4 @@
-//! Creates a group by the commands of `docs/guides/run-from-git.md`, adds a relayer and a forwarder,
+//! Creates a group by the commands of `docs/go-to-production.md`, adds a relayer and a forwarder,
 //! upgrades the operator, and deletes the group.
 
 mod origin;
@@ -70,7 +70,7 @@ async fn follow_the_guide(
     edit_policy: impl FnOnce(String) -> String,
 ) -> Result<()> {
     let (login, vault) = if has_vault { (LOGIN, "--vault vault.yaml") } else { (":", "") };
-    let (group, page) = (shell.group, fs::read_to_string(shell.folder.join("docs/guides/run-from-git.md"))?);
+    let (group, page) = (shell.group, fs::read_to_string(shell.folder.join("docs/go-to-production.md"))?);
     let scripts = Vec::from_iter(steps(&page).map(|step| String::from_iter(blocks(step, "sh"))));
     let [name_owners, create, sign, apply, check] = &scripts[..] else { bail!("the guide has other steps") };
     ensure!(

@@ -92,7 +92,7 @@ pub async fn has_paid(status: impl AsyncFn() -> Result<String>, paid_sompi: u64)
 /// Runs the step that enables monitoring, for a Prometheus that selects by this `release`, and with further chart values.
 pub async fn enable_monitoring(stage: &Stage, release: &str, values: &str) -> Result<()> {
     let environment = &stage.environment;
-    let step = runbook::section(stage, "guides/run-from-git.md", "## Enable monitoring")?;
+    let step = runbook::section(stage, "go-to-production.md", "## Enable monitoring")?;
     let commands = String::from_iter(blocks(&step, "sh"))
         .replace("helm upgrade", &format!("{:?} upgrade --set {values}", environment.helm))
         .replace(

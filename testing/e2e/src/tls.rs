@@ -1,4 +1,4 @@
-//! Switches TLS on by the command of `docs/guides/enable-tls.md`, and renews the certificate as cert-manager does.
+//! Switches TLS on by the command of `docs/guides/expose-the-api.md`, and renews the certificate as cert-manager does.
 
 use anyhow::{Result, ensure};
 
@@ -14,7 +14,9 @@ pub async fn is_switched_on_and_renewed(stage: &Stage) -> Result<String> {
     shell.run(&status_from_a_pod("http", "/dev/null")).await?;
 
     shell
-        .run(&shell.commands("guides/enable-tls.md", "2. Configure the group")?.replace("treasury", GROUP))
+        .run(
+            &shell.commands("guides/expose-the-api.md", "2. Configure the group")?.replace("treasury", GROUP),
+        )
         .await?;
     until("the status to name the missing Secret", 90, async || {
         let members = fleet.status().await?["members"].to_string();

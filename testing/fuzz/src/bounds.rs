@@ -1,4 +1,4 @@
-//! Checks decoders against invariant 16 (docs/reference/invariants.md): any bytes decode to an error or to a value that
+//! Checks decoders against invariant 16 (docs/internals/invariants.md): any bytes decode to an error or to a value that
 //! encodes to the same bytes, and the memory used is bounded by their number.
 
 use igra_test_kit::memory::Counting;

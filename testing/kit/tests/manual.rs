@@ -55,6 +55,15 @@ fn every_page_and_section_that_a_message_or_alert_names_exists() {
 }
 
 #[test]
+fn every_page_and_section_that_a_release_names_exists() {
+    let named = fs::read_to_string(root().join("releases/manual-links.txt")).unwrap();
+
+    let broken = named.lines().filter(|link| !leads_somewhere(&root().join("README.md"), link));
+
+    assert_eq!(Vec::from_iter(broken), NONE);
+}
+
+#[test]
 fn the_index_links_to_every_page() {
     let docs = root().join("docs");
     let listed = |index: PathBuf| {
@@ -62,10 +71,14 @@ fn the_index_links_to_every_page() {
         links(&index).into_iter().filter_map(move |link| folder.join(link).canonicalize().ok())
     };
     let listed = BTreeSet::from_iter(
-        ["README.md", "decisions/README.md"].into_iter().flat_map(|it| listed(docs.join(it))),
+        ["README.md", "internals/README.md", "internals/decisions/README.md"]
+            .into_iter()
+            .flat_map(|it| listed(docs.join(it))),
     );
+    let has_moved = |page: &PathBuf| fs::read_to_string(page).unwrap().starts_with("This page is now ");
 
-    let unlisted = files(&docs, &["md"]).into_iter().filter(|page| !listed.contains(page));
+    let unlisted =
+        files(&docs, &["md"]).into_iter().filter(|page| !listed.contains(page) && !has_moved(page));
 
     assert_eq!(Vec::from_iter(unlisted), [docs.join("README.md")]);
 }
@@ -115,12 +128,15 @@ fn files(folder: &Path, extensions: &[&str]) -> Vec<PathBuf> {
 }
 
 fn broken_links(page: &Path) -> Vec<String> {
-    let is_broken = |link: &String| {
-        let (file, section) = link.split_once('#').map_or((&**link, None), |(file, it)| (file, Some(it)));
-        let target = if file.is_empty() { page.to_owned() } else { page.with_file_name(file) };
-        !exists(&target, section)
-    };
-    links(page).into_iter().filter(|link| !link.contains("://")).filter(is_broken).collect()
+    let mut links = links(page);
+    links.retain(|link| !link.contains("://") && !leads_somewhere(page, link));
+    links
+}
+
+fn leads_somewhere(page: &Path, link: &str) -> bool {
+    let (file, section) = link.split_once('#').map_or((link, None), |(file, it)| (file, Some(it)));
+    let target = if file.is_empty() { page.to_owned() } else { page.with_file_name(file) };
+    exists(&target, section)
 }
 
 fn links(page: &Path) -> Vec<String> {
@@ -144,6 +160,9 @@ fn anchors(page: &Path) -> BTreeSet<String> {
             Event::Start(Tag::Heading { .. }) => heading.clear(),
             Event::Text(words) | Event::Code(words) => heading.push_str(&words),
             Event::End(TagEnd::Heading(_)) => anchors.extend([anchor(&heading)]),
+            Event::InlineHtml(tag) => {
+                anchors.extend(tag.strip_prefix("<a id=\"").map(|id| id.trim_end_matches("\">").to_owned()));
+            }
             _ => {}
         }
     }

@@ -1,7 +1,7 @@
 //! Searches the protocol for errors on small groups: every schedule of approvals, signatures, rollbacks and
 //! reorganisations over a few transactions and coins. The core's own functions are the rules.
 //!
-//! `docs/explanation/proof.md` says what was searched and what was found.
+//! `docs/internals/proof.md` says what was searched and what was found.
 
 pub mod cases;
 mod chain;

@@ -46,7 +46,7 @@ def checked_quorum(group: Group, quorum: int | None) -> int:
 
 
 def members_needed(group: Group, quorum: int) -> int:
-    """One more than the dishonest members that the group tolerates (docs/protocol.md#parameters), and at least two."""
+    """One more than the dishonest members that the group tolerates (docs/internals/protocol.md#parameters), and at least two."""
     size = len(group.public_keys)
     tolerated = min(group.threshold - 1, 2 * quorum - size - 1)
     return min(max(tolerated + 1, 2), size)

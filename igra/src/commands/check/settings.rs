@@ -187,7 +187,7 @@ impl Settings<'_> {
             Some(_) => Id::Tls.met("the API requires TLS"),
             None => Id::Tls.unmet(
                 "tokens cross the network in plain text",
-                "set spec.api.tlsSecretRef: see docs/guides/enable-tls.md",
+                "set spec.api.tlsSecretRef: see docs/guides/expose-the-api.md",
             ),
         }
     }
@@ -228,7 +228,7 @@ impl Settings<'_> {
             Some(_) => Id::RefillJob.met("a job refills the group from its reserve"),
             None => Id::RefillJob.unmet(
                 "no job in this cluster refills the group from its reserve",
-                "set spec.reserve: see docs/guides/refill-from-a-reserve.md",
+                "set spec.reserve: see docs/guides/keep-a-reserve.md",
             ),
         }
     }

@@ -17,7 +17,7 @@ pub const EXAMPLES: &str = "Examples:
 The job runs until it is stopped, and its token needs the roles read and submit. It stores nothing, and you can run
 several copies. It needs each member's own URL, not a load balancer.
 
-The reserve is optional and unaudited. See docs/guides/refill-from-a-reserve.md.";
+The reserve is optional and unaudited. See docs/guides/keep-a-reserve.md.";
 
 #[derive(Args, Debug)]
 #[command(mut_arg("url", |url| url.help("The API of a member, as https://HOST or NAME=https://HOST:PORT/PREFIX. Repeat it for each member")))]

@@ -1,4 +1,4 @@
-//! Property tests of invariants over any order of inputs. Their numbers are those of docs/reference/invariants.md.
+//! Property tests of invariants over any order of inputs. Their numbers are those of docs/internals/invariants.md.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! Tests what docs/reference/invariants.md promises about transactions, through the public API of this crate. Tests are named after
+//! Tests what docs/internals/invariants.md promises about transactions, through the public API of this crate. Tests are named after
 //! the number of the invariant there.
 
 mod bytes;

@@ -9,7 +9,7 @@
 use super::PolicyInForce;
 use crate::prelude::*;
 
-/// About how many blocks a Kaspa chain makes in a second; see docs/protocol.md, Parameters.
+/// About how many blocks a Kaspa chain makes in a second; see docs/internals/protocol.md, Parameters.
 pub(crate) const DAA_PER_SECOND: u64 = 10;
 // The chain may make more blocks for a while. So memory reaches back this many times as far as the longest window.
 const LEEWAY: u64 = 2;

@@ -21,7 +21,7 @@ use serde_json::{Value, json};
 use self::site::{RESERVE, Site, TARGET, kas, options, run, until_paused};
 use crate::world::{PATIENCE, Plan, World, commands};
 
-const GUIDE: &str = include_str!("../../../../../docs/guides/refill-from-a-reserve.md");
+const GUIDE: &str = include_str!("../../../../../docs/guides/keep-a-reserve.md");
 /// It is above the mark `high`, so the refill for it looks like a surplus.
 const PAYMENT: Sompi = kas(700);
 const FUNDED: Sompi = Sompi(TARGET.0 + PAYMENT.0);
