@@ -12,70 +12,78 @@ use crate::{Cidr, HostPort, VaultSettings, defaults};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Config {
-    /// The network of the group. The signer's Kaspa node must follow the same one.
+    /// The Kaspa network: `mainnet`, `testnet-10`, `devnet` or `simnet`. The signer's Kaspa node must be on the same
+    /// network.
     pub network: Network,
-    /// How all members of the group sign transactions.
+    /// The wallet's signature scheme. The only other value is `ecdsa`, for which signers cannot sign.
+    /// Default: `schnorr`.
     #[serde(default)]
     pub signature_scheme: SignatureScheme,
-    /// m, the signatures that the script needs.
+    /// The number of signatures that a transaction needs (the m of m-of-n). At least 2 on mainnet.
     pub threshold: u8,
-    /// q, the approvals that a proposal needs. If absent, it is max(m, ⌊n/2⌋+1).
+    /// The number of members that must agree on a transaction before it is signed. From the default up to n.
+    /// Default: the larger of m and ⌊n/2⌋+1.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub quorum: Option<u8>,
-    /// How deep coins and payments must lie, in DAA score.
+    /// The confirmation depths, in DAA score.
     #[serde(default)]
     pub depths: Depths,
-    /// Coins below this are never an input.
+    /// The group never spends a UTXO below this amount. Default: `2000000`.
     #[serde(default = "defaults::dust_sompi")]
     pub dust_sompi: Sompi,
-    /// The group whose coins move to this one. The signer promises nothing before they have moved.
+    /// The old group whose funds move to this group. The signer approves and signs nothing until they have moved. See
+    /// docs/guides/replace-a-member.md.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub predecessor: Option<PredecessorConfig>,
-    /// All members of the group, this one included.
+    /// All n members, including this one. From 1 to 15.
     pub members: Vec<MemberConfig>,
-    /// The members' names in the order of the redeem script, for a wallet that another program made.
+    /// For a wallet that was imported from another program: the names of all members, in the order of their keys in the
+    /// redeem script. If the list is empty, the keys are sorted. Default: `[]`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub script_order: Vec<String>,
-    /// The signer does not start if the group has another address than this one.
+    /// A safety check: the signer does not start if its settings result in a different wallet address.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expected_address: Option<String>,
-    /// The name of the member that this signer is.
+    /// The name of the entry in `members` that this signer runs.
     pub member: String,
-    /// The folder in which the signer keeps its promises. If it is replaced by a new or an older one, the signer goes
-    /// into quarantine.
+    /// The directory for the database, the Unix socket `api.sock`, and the file `last-backup`, which records the time
+    /// of the last backup.
     pub data_dir: PathBuf,
-    /// The id of the volume under `data_dir`. With it, the signer notices that the volume is not the one it was before.
+    /// Any string that identifies the disk under `dataDir`. If the string changes, the signer assumes that its database
+    /// was restored from a copy, and enters quarantine.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub volume_id: Option<String>,
-    /// The files with this member's two secrets.
+    /// The member's two key files. See docs/reference/signer.md#keys.
     pub keys: KeysConfig,
-    /// The node that shows this signer the chain.
+    /// The member's Kaspa nodes.
     pub kaspa_node: KaspaNodeConfig,
-    /// The port for the other members.
+    /// The UDP port on which the members talk to each other.
     #[serde(default)]
     pub gossip: GossipConfig,
-    /// The port for clients.
+    /// The port of the HTTP API.
     pub api: ApiConfig,
-    /// The port for probes and Prometheus.
+    /// The HTTP port for health checks and metrics. It requires no token.
     #[serde(default)]
     pub admin: AdminConfig,
-    /// The file with the rules for payments, see [`crate::PolicyFile`]. The signer notices when the file changes.
+    /// The file with the policy. The signer reloads it when it changes. Default: `policy.yaml`.
     #[serde(default = "defaults::policy_file")]
     pub policy_file: PathBuf,
-    /// How long members wait for one another.
+    /// Timeouts and intervals in milliseconds, each at least 1. The members take turns to propose transactions, and a
+    /// turn is called a view.
     #[serde(default)]
     pub timing: TimingConfig,
-    /// The level and the format of the log.
+    /// The signer's log, which goes to standard error.
     #[serde(default)]
     pub log: LogConfig,
-    /// A file with the settings of the log, which replaces `log`. The signer notices when the file changes.
+    /// A separate file with `level` and `format`, which overrides `log`. The signer reloads it when it changes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub log_settings_file: Option<PathBuf>,
-    /// The audit log outside of the store. The key is left out if it has only defaults, so that signers of an earlier
-    /// version can read the file.
+    /// Copies of the audit log outside the database. See docs/reference/audit.md#copies.
+    ///
+    /// The key is left out if it has only defaults, so that signers of an earlier version can read the file.
     #[serde(default, skip_serializing_if = "AuditConfig::is_default")]
     pub audit: AuditConfig,
-    /// Ways on which events come, besides the API.
+    /// Ways to receive payment requests other than the HTTP API.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub events: Option<EventsConfig>,
 }
@@ -84,7 +92,8 @@ pub struct Config {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct EventsConfig {
-    /// The signer takes events from the JSON files in this folder. Each signer needs its own.
+    /// A directory from which the signer reads requests as JSON files. Each signer needs its own directory. See
+    /// docs/reference/sources.md#files-in-a-directory.
     pub folder: PathBuf,
 }
 
@@ -92,13 +101,14 @@ pub struct EventsConfig {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct MemberConfig {
-    /// The name in `member`, in logs and in orders.
+    /// The member's name in logs and admin commands.
     pub name: String,
-    /// The public signing key in lower-case hex: 64 digits for Schnorr, 66 for ECDSA.
+    /// The public key with which the member signs transactions, in lower-case hex: 64 digits for Schnorr, 66 for ECDSA.
     pub public_key: String,
-    /// The public half of its transport key.
+    /// The public key with which the member authenticates to the other members, in hex.
     pub transport_id: TransportId,
-    /// The addresses of its gossip port. The signer's own entry needs none.
+    /// The addresses of the member's gossip port, as `host:port`. Required for every member except this signer's own.
+    /// Default: `[]`.
     #[serde(default)]
     pub addresses: Vec<HostPort>,
 }
@@ -107,17 +117,17 @@ pub struct MemberConfig {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct PredecessorConfig {
-    /// How its members sign transactions.
+    /// The old group's signature scheme. Default: `schnorr`.
     #[serde(default)]
     pub signature_scheme: SignatureScheme,
-    /// m, the signatures that its script needs.
+    /// The old group's threshold.
     pub threshold: u8,
-    /// The public keys of all its members, in any order, in lower-case hex as in `members`.
+    /// The public keys of all members of the old group, in any order, in lower-case hex.
     pub public_keys: Vec<String>,
-    /// The same keys in the order of its redeem script, if that group has a `scriptOrder`.
+    /// The same keys in the order of the redeem script, if the old group has a `scriptOrder`. Default: `[]`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub script_order: Vec<String>,
-    /// Its dust limit, as its own configuration says.
+    /// The old group's `dustSompi`. Default: `2000000`.
     #[serde(default = "defaults::dust_sompi")]
     pub dust_sompi: Sompi,
 }
@@ -126,17 +136,20 @@ pub struct PredecessorConfig {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct KeysConfig {
-    /// The secret that signs the group's transactions.
+    /// The file with the private key that signs transactions.
     pub signing_key_file: PathBuf,
-    /// The secret that signs messages to the other members.
+    /// The file with the private key that signs messages to the other members.
     pub transport_key_file: PathBuf,
     /// The file with the password, if the signing key is encrypted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub password_file: Option<PathBuf>,
-    /// The Vault that unwraps the key files. A file that is not wrapped is read as it is.
+    /// The Vault server that unwraps the key files. See docs/reference/signer.md#keys-wrapped-by-vault.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub vault: Option<VaultSettings>,
-    /// The file with the JWT for the login to Vault. If absent, it is [`defaults::VAULT_TOKEN_FILE`].
+    /// The file with the JWT for the login to Vault, such as a projected service account token.
+    /// Default: `/etc/igra/vault/token`.
+    ///
+    /// That path is [`defaults::VAULT_TOKEN_FILE`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub vault_token_file: Option<PathBuf>,
 }
@@ -145,7 +158,8 @@ pub struct KeysConfig {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct KaspaNodeConfig {
-    /// At least one address of the form `grpc://host:port`.
+    /// One or more URLs of the form `grpc://host:port`. The signer uses one at a time: see
+    /// docs/reference/signer.md#the-choice-of-a-kaspa-node.
     pub endpoints: Vec<String>,
 }
 
@@ -153,7 +167,7 @@ pub struct KaspaNodeConfig {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
 pub struct GossipConfig {
-    /// The UDP address on which the signer listens.
+    /// The listen address of the gossip port. Default: `0.0.0.0:31120`.
     pub listen: SocketAddr,
 }
 
@@ -161,25 +175,34 @@ pub struct GossipConfig {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct ApiConfig {
-    /// The TCP address on which the signer listens.
+    /// The listen address of the API. Default: `0.0.0.0:8080`.
     #[serde(default = "defaults::api_listen")]
     pub listen: SocketAddr,
-    /// Who may call the API. It has no default, so that an open API must be written out.
+    /// `tokens` requires a bearer token. `none` admits every client.
+    ///
+    /// It has no default, so that an open API must be written out.
     pub auth: Auth,
-    /// The file with the tokens, see [`crate::TokensFile`]. It is needed with `auth: tokens`, and not allowed without.
+    /// The file with the hashes of the tokens. Required with `auth: tokens`, and not allowed with `auth: none`. See
+    /// docs/reference/api.md#authentication.
+    ///
+    /// Its content is a [`crate::TokensFile`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tokens_file: Option<PathBuf>,
-    /// Requests a second that each client address may make in the long run.
+    /// The sustained number of HTTP requests per second for each client address. Each kind of request, such as reads or
+    /// payment requests, is counted separately: see docs/reference/api.md#limits. Default: `10`.
     #[serde(default = "defaults::rate_limit_per_second")]
     pub rate_limit_per_second: NonZeroU32,
-    /// Requests that each client address may make at once.
+    /// The number of HTTP requests that a client address may send in a burst. Default: `20`.
     #[serde(default = "defaults::rate_limit_burst")]
     pub rate_limit_burst: NonZeroU32,
-    /// Proxies in front of the API. If a request comes from one of them, it counts for the client that the proxy names
-    /// in `X-Forwarded-For`.
+    /// The networks of reverse proxies, such as `10.0.0.0/8`. A request from such a proxy counts for the client that
+    /// its `X-Forwarded-For` header names. Default: `[]`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub trusted_proxies: Vec<Cidr>,
-    /// With this, calls that need a token must come over TLS, unless they come from this machine.
+    /// Enables TLS on the API port. The port still accepts plain HTTP for routes that need no token, and from
+    /// `127.0.0.1` and `::1`. The signer reloads the two files when either changes.
+    ///
+    /// The reasons are in `docs/internals/decisions/0036-tls-and-plain-on-one-port.md`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tls: Option<TlsConfig>,
 }
@@ -188,9 +211,9 @@ pub struct ApiConfig {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct TlsConfig {
-    /// The certificate in PEM, followed by those of its authorities.
+    /// The certificate, followed by its chain, in PEM format.
     pub certificate_file: PathBuf,
-    /// Its private key in PEM, without a password.
+    /// The certificate's private key, in PEM format and without a password.
     pub key_file: PathBuf,
 }
 
@@ -208,7 +231,7 @@ pub enum Auth {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
 pub struct AdminConfig {
-    /// The TCP address on which the signer listens.
+    /// The listen address of the admin port. Default: `0.0.0.0:9090`.
     pub listen: SocketAddr,
 }
 
@@ -216,13 +239,17 @@ pub struct AdminConfig {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
 pub struct TimingConfig {
-    /// How long a payment waits for one member to propose it before it is the next one's turn.
+    /// If the same payment remains the oldest waiting payment for this long, the turn passes to the next member.
+    /// Default: `1000`.
     pub view_timeout_ms: u64,
-    /// The longest such wait. Each turn without progress makes the next wait longer.
+    /// The view timeout grows with each turn that makes no progress, up to this limit. This is also the extra time that
+    /// a member gets for its turn while it works through a backlog. At least `viewTimeoutMs`. Default: `30000`.
     pub view_timeout_cap_ms: u64,
-    /// How long each member waits for the one before it to submit a signed transaction.
+    /// The members submit a signed transaction to their Kaspa nodes in a set order. Each member waits this long for the
+    /// member before it. Default: `500`.
     pub rank_delay_ms: u64,
-    /// The time between two comparisons with each peer.
+    /// How often the signer compares its state with each other member, to fetch anything that it has missed.
+    /// Default: `5000`.
     pub catch_up_interval_ms: u64,
 }
 
@@ -230,9 +257,9 @@ pub struct TimingConfig {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
 pub struct LogConfig {
-    /// The form of each line.
+    /// `json` or `text`. Default: `json`.
     pub format: LogFormat,
-    /// A level or a filter, for example `info,igra_signer=debug`.
+    /// A log level, or a filter such as `info,igra_signer=debug`. Default: `info`.
     pub level: String,
 }
 
@@ -240,10 +267,10 @@ pub struct LogConfig {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
 pub struct AuditConfig {
-    /// A folder of its own for daily files of JSON lines. If there is none, no files are written.
+    /// A dedicated directory, in which the signer writes one audit log file per day.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub dir: Option<PathBuf>,
-    /// Whether each entry is also written to standard output, as a JSON line. The signer's log goes to standard error.
+    /// With `true`, the signer also writes each audit log entry to standard output, as a JSON line. Default: `false`.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub stdout: bool,
 }

@@ -35,32 +35,37 @@ const LEAST_REPLACE_AFTER_MS: u64 = 1_000;
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
 pub struct PolicyFile {
-    /// How large each payment may be.
+    /// The bounds for each single payment, inclusive.
     pub amount: AmountRule,
-    /// How much may be paid in a day, an hour or any other time.
+    /// Spending limits, each of which caps the total of payments in a time window. Default: `[]`.
     pub volumes: Vec<VolumeRule>,
-    /// The recipients that the group may pay.
+    /// The permitted recipients. Without `allow` or `anyone`, the group pays nobody.
     pub destinations: DestinationRule,
-    /// The sources that may ask for payments.
+    /// The channels for payment requests. Each source has exactly one of `api`, `hyperlane` and `layerzero`.
+    /// Default: `[]`.
     pub sources: Vec<SourceRule>,
-    /// The people and programs whose signatures count, for all sources.
+    /// The people and applications whose keys can sign requests. Default: `[]`.
     pub approvers: Vec<Approver>,
-    /// The limits on the fee of a transaction.
+    /// Limits on the fee of each transaction.
     pub fee: FeeRule,
-    /// How payments share transactions. The key is left out if it says nothing, so that signers of an older version can
-    /// read the file.
+    /// How payments are batched into one transaction.
+    ///
+    /// The key is left out if it says nothing, so that signers of an older version can read the file.
     #[serde(skip_serializing_if = "BatchRule::is_empty")]
     pub batch: BatchRule,
-    /// When many coins of the group are combined into one. If absent, this never happens.
+    /// Lets the group consolidate UTXOs while no allowed payment is waiting.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub consolidate: Option<ConsolidateRule>,
-    /// The address of the group that takes over. A member moves coins there only after its administrator confirmed it.
+    /// The address of a new group to which all funds move, once the members' administrators have confirmed it. See
+    /// docs/guides/replace-a-member.md.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub successor: Option<String>,
-    /// The limit on the fees of consolidations, and of sweeps of coins that a sweep already made.
+    /// A cap on the fees of consolidations, and of sweeps that spend the outputs of an earlier sweep. Default: 10 KAS
+    /// in 24 hours.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub internal_fees: Option<InternalFees>,
-    /// Further rules on payments, and the people who may approve or stop them.
+    /// Approval tiers, guardians, policy administrators and the reserve. Unlike the rest of the file, these fields take
+    /// amounts as KAS in quotes (`"50"`) and durations as strings (`12h`).
     #[serde(skip_serializing_if = "Restrictions::is_empty")]
     pub restrictions: Restrictions,
 }
@@ -69,10 +74,11 @@ pub struct PolicyFile {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
 pub struct AmountRule {
-    /// The smallest payment.
+    /// The smallest permitted payment. Regardless of this field, no transaction can pay less than 0.02 KAS.
+    /// Default: `0`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub min_sompi: Option<Sompi>,
-    /// The largest payment.
+    /// The largest permitted payment.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub max_sompi: Option<Sompi>,
 }
@@ -81,13 +87,14 @@ pub struct AmountRule {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct VolumeRule {
-    /// The name of the rule. No two rules share one.
+    /// The limit's name in `igra budget` and in metrics.
     pub name: String,
-    /// The time within which payments are added up.
+    /// The time window. Set exactly one of `seconds` and `utcDay`.
     pub window: Window,
-    /// The most that may be paid in that time.
+    /// The maximum total within the window.
     pub limit_sompi: Sompi,
-    /// Which payments are added up.
+    /// `group` keeps one total for all payments, `source` one for each source, and `destination` one for each
+    /// recipient.
     pub scope: Scope,
 }
 
@@ -120,15 +127,17 @@ pub enum Scope {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
 pub struct DestinationRule {
-    /// The addresses that the group may pay. Without them and without `anyone`, no payment is allowed.
+    /// Addresses that may be paid. Default: `[]`.
     pub allow: Vec<String>,
-    /// Whether the group may pay every address. This replaces `allow`.
+    /// With `true`, every address may be paid. Set it instead of `allow`, and add a spending limit with the scope
+    /// `group` or `source`. Default: `false`.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub anyone: bool,
-    /// The addresses that the group never pays, whatever `allow` and `anyone` say.
+    /// Addresses that are never paid, regardless of `allow` and `anyone`. Default: `[]`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub deny: Vec<String>,
-    /// The address that each name stands for. People see the name beside the address, and may pay to the name.
+    /// Names for permitted addresses, as `NAME: ADDRESS`. People see the name next to the address. `igra pay` accepts
+    /// the name as a recipient if all responding members report the same address for it. Default: `{}`.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub names: BTreeMap<String, String>,
 }
@@ -137,13 +146,15 @@ pub struct DestinationRule {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
 pub struct FeeRule {
-    /// The highest fee for each gram of a transaction's largest mass.
+    /// The maximum fee rate, in sompi per gram of the transaction's largest mass (see
+    /// docs/internals/transaction.md#fee). Kaspa nodes require at least 100. Default: `1000`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub max_sompi_per_gram: Option<u64>,
-    /// The highest fee for one transaction.
+    /// The maximum fee of one transaction. Default: `100000000`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub max_sompi: Option<Sompi>,
-    /// How long the node must ask for a higher fee rate than a submitted transaction pays before the fee is raised.
+    /// If the Kaspa node's fee estimate stays above a pending transaction's rate for this long, the group replaces the
+    /// transaction with one that pays more. At least 1000. Default: `60000`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub replace_after_ms: Option<u64>,
 }
@@ -152,9 +163,10 @@ pub struct FeeRule {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct ConsolidateRule {
-    /// The least number of spendable coins for a consolidation. At least 8.
+    /// The group consolidates only if it has at least this many spendable UTXOs. At least 8. For up to 20 minutes after
+    /// a busy period, the group keeps more UTXOs than this: see docs/internals/proposals.md#the-pool-of-utxos.
     pub coins: u32,
-    /// The highest fee rate of the node at which coins are consolidated.
+    /// The group consolidates only while the Kaspa node's fee estimate is at most this rate.
     pub max_sompi_per_gram: u64,
 }
 
@@ -162,9 +174,9 @@ pub struct ConsolidateRule {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct InternalFees {
-    /// The highest sum of these fees in the window.
+    /// The maximum total of these fees within the window.
     pub max_sompi: Sompi,
-    /// How long the window is.
+    /// The length of the rolling window, at least 1.
     pub seconds: u64,
 }
 
@@ -172,10 +184,10 @@ pub struct InternalFees {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
 pub struct BatchRule {
-    /// The highest number of payments in one transaction, from 1 to 64.
+    /// The maximum number of payments in a transaction, from 1 to 64. Default: `64`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub most: Option<u8>,
-    /// How long a payment waits for others to share a transaction with.
+    /// How long a payment waits for other payments to join its batch. At most 600000. Default: `0`.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub wait_ms: Option<u64>,
 }
@@ -378,8 +390,10 @@ fn fail<T>(key: impl Into<String>, what: impl std::fmt::Display) -> Result<T, Pr
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 struct WindowForm {
+    /// The length of a rolling window, at least 1.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     seconds: Option<u64>,
+    /// With `true`, the window runs from midnight to midnight, UTC.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     utc_day: Option<bool>,
 }

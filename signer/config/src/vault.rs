@@ -14,22 +14,22 @@ const MAX_NAME_BYTES: usize = 255;
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[non_exhaustive]
 pub struct VaultSettings {
-    /// `https://host` or `https://host:port`.
+    /// The server's URL: `https://host` or `https://host:port`.
     pub address: String,
-    /// The certificates of the only CAs that are trusted for this server, as PEM text.
+    /// The PEM text of the CA certificates for this server. The signer trusts no other CA.
     pub ca: String,
     /// The namespace in Vault Enterprise or HCP Vault, such as `admin`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub namespace: Option<String>,
-    /// The mount path of the JWT auth method.
+    /// The mount path of the JWT auth method. Default: `jwt`.
     #[serde(default = "auth_mount")]
     pub auth_mount: String,
-    /// The mount path of the transit engine.
+    /// The mount path of the transit engine. Default: `transit`.
     #[serde(default = "transit_mount")]
     pub transit_mount: String,
-    /// The role with which the member logs in.
+    /// The JWT role with which the member logs in, without slashes.
     pub role: String,
-    /// The name of the member's transit key.
+    /// The name of the member's transit key, without slashes.
     pub key: String,
 }
 

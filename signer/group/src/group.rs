@@ -39,13 +39,15 @@ pub struct Member {
 #[derive(Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub struct Depths {
-    /// The depth from which the group's own change may be spent.
+    /// The depth at which the group may spend its own change. At most `settled`. Default: `100`.
     pub coin: u64,
-    /// The depth from which a deposit, which is a UTXO from outside the group, may be spent.
+    /// The depth at which the group may spend a deposit, which is a UTXO from outside the group. At most `final`.
+    /// Default: `1000`.
     pub deposit: u64,
-    /// The depth from which an accepted payment is reported as settled.
+    /// The depth at which a payment is reported as `settled`. From 1 to `final`. Default: `1000`.
     pub settled: u64,
-    /// The depth from which a transaction is final: no reorganisation is expected to undo it.
+    /// The depth at which Igra assumes that no reorganisation undoes a transaction. At least 36000 on mainnet.
+    /// Default: `36000`.
     #[serde(rename = "final")]
     pub final_: u64,
 }

@@ -10,11 +10,11 @@ use serde::{Deserialize, Serialize};
 #[derive(BorshSerialize, BorshDeserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Approver {
-    /// The name by which the rules of a policy call this key.
+    /// The name by which requests and the rules of the policy refer to this key.
     pub name: String,
-    /// How this approver signs.
+    /// The signature scheme: `schnorr` or `ed25519`.
     pub scheme: ApproverScheme,
-    /// The public key: 64 digits of lower-case hex in both schemes.
+    /// The public key, as 64 lower-case hex digits in either scheme. No two entries may have the same key.
     pub public_key: String,
 }
 

@@ -12,40 +12,45 @@ use crate::{Kas, Period, SOMPI_PER_KAS, Sompi};
 #[schemars(!deny_unknown_fields)]
 #[non_exhaustive]
 pub struct ReserveRule {
-    /// The reserve address. It must be the one that follows from the group's address, `owners`, `threshold`,
-    /// `refillKey`, `share`, `window`, `maxFee` and `recovery`.
+    /// The reserve address. The policy is rejected unless the address follows from the group's address, `owners`,
+    /// `threshold`, `refillKey`, `share`, `window`, `maxFee` and `recovery`.
     #[schemars(length(max = 90))]
     pub address: String,
-    /// The Schnorr public keys of the reserve's owners, in hex.
+    /// The Schnorr public keys of the reserve's 1 to 7 owners, in lower-case hex and in the descriptor's order.
     #[schemars(length(min = 1, max = 7), inner(pattern("^[0-9a-f]{64}$")))]
     pub owners: Vec<String>,
-    /// How many owners must sign to take funds out of the reserve.
+    /// How many owners must sign to take funds out of the reserve. At least 2 on mainnet.
     #[schemars(range(min = 1, max = 7))]
     pub threshold: u8,
-    /// The Schnorr public key of the refill job, in hex. It must have no other role in the policy.
+    /// The Schnorr public key of the refill job, in lower-case hex. It cannot also be the key of an approver, or of an
+    /// owner of the reserve or the policy.
     #[schemars(pattern("^[0-9a-f]{64}$"))]
     pub refill_key: String,
-    /// The share of the reserve that refills can release in one window, from "0.01%" to "50%".
+    /// The share of the reserve that refills can release in one window, from `0.01%` to `50%`. Default: `5%`.
     #[serde(default = "default_share")]
     #[schemars(pattern("^[0-9]{1,2}([.][0-9]{1,2})?%$"))]
     pub share: String,
-    /// How old a UTXO of the reserve must be before a refill can spend it.
+    /// How old a UTXO of the reserve must be before a refill can spend it. One second is ten DAA scores.
+    /// Default: `24h`.
     #[serde(default = "default_window")]
     pub window: Period,
-    /// The maximum fee of a refill or lock, in KAS and in quotes.
+    /// The maximum fee of a refill or lock, in KAS and in quotes. Default: `"2"`.
     #[serde(default = "default_max_fee")]
     pub max_fee: Kas,
     /// Lets fewer owners take funds that have been locked for a long time.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recovery: Option<ReserveRecovery>,
-    /// The job refills the group when its balance is below this amount, in KAS and in quotes.
+    /// The refill job refills the group when its balance is below this amount, in KAS and in quotes. More than 0, and
+    /// at most `target`.
     pub low: Kas,
     /// The balance that a refill or the return of a surplus aims for, in KAS and in quotes.
     pub target: Kas,
-    /// The job returns the surplus to the reserve when the group's balance is above this amount, in KAS and in quotes.
+    /// The refill job returns the surplus to the reserve when the group's balance is above this amount, in KAS and in
+    /// quotes, unless the reserve holds less than that surplus. At least 1 KAS above `target`.
     pub high: Kas,
-    /// The addresses of earlier reserves, including a predecessor's. Past payments to them do not count in spending
-    /// limits, and new payments to them are denied.
+    /// Up to 16 addresses of earlier reserves, including a predecessor's. Past payments to them do not count in
+    /// spending limits, and new payments to them are denied. See docs/reference/policy.md#former-reserves.
+    /// Default: `[]`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 16), inner(length(max = 90)))]
     pub former_addresses: Vec<String>,

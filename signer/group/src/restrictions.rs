@@ -17,28 +17,31 @@ const MAX_LINES: usize = 16;
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[schemars(!deny_unknown_fields)]
 pub struct Restrictions {
-    /// Approval tiers: what larger payments need in addition to the signatures that their source requires. A payment
-    /// must satisfy every tier whose `amount` it exceeds.
+    /// Up to 16 approval tiers: what larger payments need in addition to the signatures that their source requires. A
+    /// payment must satisfy every tier whose `amount` it exceeds. Default: `[]`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 16))]
     pub above: Vec<Above>,
     /// The guardians, as names from `approvers`. Each guardian alone can veto a payment or freeze the group.
+    /// Default: `[]`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 32), inner(length(max = 40)))]
     pub guardians: Vec<String>,
     /// The hashes of the vetoes and freezes that are lifted. A veto or freeze is in force again if its hash is removed
-    /// from this list.
+    /// from this list. Default: `[]`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 1024))]
     pub lifted: Vec<Digest>,
     /// The policy administrators, as names from `approvers`. In a group with owners, each of them alone can cancel any
-    /// payment and resume halted members.
+    /// payment and resume halted members. Default: `[]`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 32), inner(length(max = 40)))]
     pub administrators: Vec<String>,
-    /// Optional and unaudited. A reserve holds most funds at an address from which the chain releases only a share to
-    /// the group in each window. `igra reserve new` prints this block. Payments to the reserve skip `amount.max`,
-    /// approval tiers and spending limits.
+    /// A reserve holds most funds at an address from which the chain releases only a share to the group in each window.
+    /// `igra reserve new` prints this block. Payments to the reserve skip the maximum amount, approval tiers and
+    /// spending limits. See docs/reference/policy.md#reserve.
+    ///
+    /// The reserve is optional and unaudited.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reserve: Option<ReserveRule>,
 }
@@ -51,10 +54,11 @@ pub struct Above {
     /// The tier applies to payments of more than this amount, in KAS and in quotes.
     pub amount: Kas,
     /// How many of `approvers` must approve the payment. Their signatures on the request count as approvals.
+    /// Default: `0`.
     #[serde(default, skip_serializing_if = "is_zero")]
     #[schemars(range(max = 32))]
     pub approvals: u8,
-    /// Who may approve, as names from the policy's `approvers`.
+    /// Who may approve, as names from the policy's `approvers`. Default: `[]`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 32), inner(length(max = 40)))]
     pub approvers: Vec<String>,

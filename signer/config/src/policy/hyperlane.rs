@@ -12,29 +12,31 @@ use crate::{BatchRule, HexBytes, Problem};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct HyperlaneSource {
-    /// The domain of the chain that the messages come from.
+    /// The Hyperlane domain of the origin chain.
     pub origin: u32,
-    /// The contract that sends them.
+    /// The address of the contract that sends the messages.
     pub sender: HexBytes<32>,
-    /// The merkle tree hook whose checkpoints the validators sign.
+    /// The address of the Merkle tree hook on the origin chain, whose checkpoints the validators sign.
     pub tree_hook: HexBytes<32>,
-    /// The domain that stands for Kaspa.
+    /// The Hyperlane domain that represents Kaspa.
     pub destination: u32,
-    /// The recipient field of each message. `igra-v1` has none, because it uses that field for the address to pay.
+    /// The value that each message must have in its recipient field. Required with the decoders `warp` and `igra-exit`.
+    /// Not allowed with `igra-v1`, which uses that field for the address to pay.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recipient: Option<HexBytes<32>>,
-    /// Messages with a lower nonce are refused. Their proofs stay valid for ever, also if somebody else has paid them.
+    /// Messages with a lower nonce are rejected. The proofs of old messages stay valid, so this must be higher than the
+    /// nonce of every message that anyone else has paid. Use 0 for a new bridge.
     pub first_nonce: u32,
-    /// The EVM addresses of the validators.
+    /// The EVM addresses of the validators, from 1 to 50.
     pub validators: Vec<HexBytes<20>>,
-    /// How many of them must sign.
+    /// How many validators must sign a message.
     pub threshold: u8,
-    /// How a message's body names address and amount.
+    /// The format of the message body: `warp`, `igra-v1` or `igra-exit`. See docs/reference/sources.md#hyperlane.
     pub decoder: Decoder,
-    /// For `warp`: the decimals of the amounts in the messages.
+    /// The number of decimals in the messages' amounts, at most 24. Required with `warp`, and not allowed otherwise.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub decimals: Option<u8>,
-    /// For `igra-exit`: the form of the transactions.
+    /// Settings for exits from the Igra L2. Required with `igra-exit`, and not allowed otherwise.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exit: Option<ExitRule>,
 }
@@ -55,13 +57,15 @@ pub enum Decoder {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct ExitRule {
-    /// The first two bytes of each transaction id. The L2 reads only such transactions.
+    /// The two bytes with which the id of each exit transaction must start, so that the L2 reads it. The L2 uses `97b1`
+    /// on mainnet and `97b4` on testnet. The signer rejects `97b4` on mainnet.
     pub id_prefix: HexBytes<2>,
-    /// How long an exit waits for others to share a transaction with. By default the policy's `batch.waitMs`.
+    /// How long an exit waits for its batch to fill. At most 600000, and at most half of the source's deadline.
+    /// Default: the value of `batch.waitMs`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub wait_ms: Option<u64>,
-    /// The first four bytes of the subnetwork that the L2 reads. Transactions then have version 1. Without it they have
-    /// version 0, on the native subnetwork.
+    /// The first four bytes of the id of the Kaspa subnetwork that the L2 reads. If it is set, exit transactions have
+    /// version 1 and use that subnetwork. Otherwise they have version 0 and use the native subnetwork.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lane: Option<HexBytes<4>>,
 }

@@ -12,27 +12,28 @@ use crate::{HexBytes, Problem};
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct LayerZeroSource {
-    /// The endpoint id of the chain that the packets come from.
+    /// The LayerZero endpoint id of the origin chain.
     pub origin: u32,
-    /// The contract that sends them.
+    /// The address of the contract that sends the packets.
     pub sender: HexBytes<32>,
-    /// The endpoint id that stands for Kaspa.
+    /// The endpoint id that represents Kaspa.
     pub destination: u32,
-    /// The receiver field of each packet.
+    /// The value that each packet must have in its receiver field.
     pub receiver: HexBytes<32>,
-    /// Packets with a lower nonce are refused, because somebody else may have paid them.
+    /// Packets with a lower nonce are rejected. This must be higher than the nonce of every packet that anyone else has
+    /// paid.
     pub first_nonce: u64,
-    /// The token's shared decimals.
+    /// The token's shared decimals, at most 24.
     pub decimals: u8,
-    /// How many blocks of the origin a verifier must have waited for.
+    /// How many block confirmations on the origin chain a verifier must have waited for.
     pub confirmations: u64,
-    /// The id of the destination that verifiers sign in each attestation.
+    /// The id of the destination, which verifiers include in each signed attestation.
     pub vid: u32,
-    /// The address of the receive library that verifiers sign in each attestation.
+    /// The address of the receive library, which verifiers include in each signed attestation.
     pub target: HexBytes<20>,
-    /// The verifiers, which LayerZero calls DVNs.
+    /// The verifiers, which LayerZero calls DVNs. Together they may have at most 50 keys, and no key may appear twice.
     pub verifiers: Vec<VerifierRule>,
-    /// How many of the optional verifiers must attest a packet, besides all others.
+    /// How many optional verifiers must also attest each packet. At least 1 if any verifier is optional. Default: `0`.
     #[serde(default)]
     pub optional_threshold: u8,
 }
@@ -41,13 +42,14 @@ pub struct LayerZeroSource {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct VerifierRule {
-    /// An attestation names its verifier by this name.
+    /// The name by which attestations refer to the verifier.
     pub name: String,
-    /// The EVM addresses of its keys.
+    /// The EVM addresses of the verifier's keys.
     pub signers: Vec<HexBytes<20>>,
-    /// How many of them must sign.
+    /// How many of these keys must sign an attestation.
     pub threshold: u8,
-    /// Whether other optional verifiers can take its place.
+    /// With `false`, this verifier must attest every packet. With `true`, it counts towards `optionalThreshold`.
+    /// Default: `false`.
     #[serde(default)]
     pub optional: bool,
 }

@@ -39,14 +39,16 @@ pub enum SourceKind {
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
 pub struct ApiSource {
-    /// The names of the approvers for this source, from [`PolicyFile::approvers`].
+    /// Who may sign this source's requests, as names from the policy's `approvers`. Default: `[]`.
     pub approvers: Vec<String>,
-    /// How many of them must sign.
+    /// How many of these approvers must sign each request. At least 1, unless `trustIngress` is set. Default: `0`.
     pub approvals: u8,
-    /// Whether a member's authenticated API replaces the approvals. This is for development, and cannot be used
-    /// together with approvals.
+    /// For development only. With `true`, a request that arrives through a member's API needs no signatures. Not
+    /// allowed on mainnet, in a signed policy, or together with `approvals` or `withoutToken`. If the API requires no
+    /// tokens, the signer also rejects it on testnet, and the operator rejects it on every network. Default: `false`.
     pub trust_ingress: bool,
-    /// Whether a request with its approvals needs no token. PaymentRequests need this, because the operator has no token.
+    /// With `true`, anyone who can reach the API may submit a fully signed request without a bearer token.
+    /// PaymentRequests need this, because the operator has no token. Default: `false`.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub without_token: bool,
 }
@@ -176,14 +178,22 @@ fn below(parent: &str, checked: Result<(), Problem>) -> Result<(), Problem> {
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 struct SourceForm {
+    /// The name by which requests refer to the source.
     name: String,
+    /// A request expires at a member that has approved no transaction for it this long after first seeing it. From 1 to
+    /// 2592000 (30 days). Default: 24 hours for `api`, 30 days for a bridge.
     deadline_seconds: Option<u64>,
+    /// How many requests of this source may wait at the same time. Further requests are rejected with
+    /// `too_many_waiting`. Default: `10000`.
     #[serde(default = "defaults::max_waiting", skip_serializing_if = "defaults::is_max_waiting")]
     max_waiting: u32,
+    /// Makes this a source of requests that approvers sign. See docs/reference/sources.md#signed-requests.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     api: Option<ApiSource>,
+    /// Makes this a source of Hyperlane messages. See docs/reference/policy.md#bridges.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     hyperlane: Option<HyperlaneSource>,
+    /// Makes this a source of LayerZero packets. See docs/reference/policy.md#bridges.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     layerzero: Option<LayerZeroSource>,
 }
