@@ -1,4 +1,12 @@
 //! Finds the line of a list whose id a spreadsheet may have made from a given one, or the other way round.
+//!
+//! | id | ids that count as the same |
+//! |---|---|
+//! | `001234` | `1234`, `1,234`, `1.234,00` |
+//! | `1790412345678901234` | `1.79041E+18`, `1790412345678900000` |
+//! | `may-1` | `1-May`, `01.Mai`, `5/1/2026`, `46143` |
+//! | `1:5` | `01:05:00` |
+//! | `true` | `TRUE`, `WAHR`, `1` |
 
 use super::{
     ids::{self, Value},
