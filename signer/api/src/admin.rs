@@ -24,8 +24,10 @@ pub struct AdminRequest {
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct ClearHalt {
+    /// Why the command is given: 1 to 500 bytes without control characters. The signer keeps it permanently.
     pub reason: String,
-    /// The halt's current `text`, as the administrator read it. The command is rejected if the text differs.
+    /// The current `halt.text` of `GET /v1/group`, so that you cannot clear a reason that you have not read. If the
+    /// text differs, the error is `nothing_to_do`, and its detail `why` is `other_halt`.
     pub halt: Option<String>,
 }
 
@@ -33,8 +35,10 @@ pub struct ClearHalt {
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[non_exhaustive]
 pub struct HaltAnswer {
+    /// The name of this member.
     pub member: String,
-    /// Why and since when the signer is halted. A signer that was already halted keeps the first cause.
+    /// Why and since when the signer is halted. A signer that was already halted keeps the first cause, and appends the
+    /// new reason to `text`.
     pub halt: Option<Halt>,
     /// The names of all members, so that a caller with only the role `halt` can halt the others. Version 0.1 omits it.
     #[serde(default)]
@@ -63,7 +67,8 @@ pub struct CommandReceipt {
     pub member: String,
     /// The name under which the command is recorded.
     pub by: String,
-    /// For a cancel: whether this member has had a request with the id. If not, the id may be mistyped.
+    /// For a cancel: whether this member has had a request with the id. If not, the id may be mistyped. The error for a
+    /// repeated cancel has this field in `details`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[new(default)]
     pub known: Option<bool>,
@@ -79,6 +84,7 @@ pub struct PolicyConfirmation {
     /// If true, ends the timelock (`delay`) early, so that the policy's looser rules apply immediately.
     #[serde(default)]
     pub end_delay: bool,
+    /// Why the command is given: 1 to 500 bytes without control characters. The signer keeps it permanently.
     pub reason: String,
     /// The `signed-policy.yaml` of the previous policy. The timelock then restarts, unless it already runs with that
     /// previous policy.
@@ -92,7 +98,10 @@ pub struct PolicyConfirmation {
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct SuccessorConfirmation {
+    /// The successor's address. The member moves the funds there only if the policy names the same address, and stops
+    /// paying when it approves a transaction to the successor.
     pub address: String,
+    /// Why the command is given: 1 to 500 bytes without control characters. The signer keeps it permanently.
     pub reason: String,
 }
 
@@ -101,7 +110,7 @@ pub struct SuccessorConfirmation {
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct SealRequest {
-    /// The hash of the backup's description.
+    /// The hash of the backup's description. The member signs it together with the name of the caller's token.
     pub hash: Digest,
 }
 
@@ -121,6 +130,7 @@ pub struct Seal {
 #[schemars(rename = "Last")]
 #[non_exhaustive]
 pub struct LastBackup {
+    /// When the last backup was recorded. Null if none was.
     pub saved: Option<UnixSeconds>,
     /// Changes with each cancel, veto, freeze, halt, resume, policy change and restart, so that a backup can follow.
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -21,7 +21,8 @@ pub struct AuditQuery {
     /// Only entries about the payment request with this event key
     #[new(default)]
     pub event: Option<String>,
-    /// With `event`: the comma-separated ids of the proposals that earlier pages showed as approved
+    /// With `event`: the comma-separated ids of the request's proposals whose `approved` entries are on earlier pages
+    /// or older than `since`. An entry of the type `signed` names only its proposal, so the filter misses it otherwise
     #[serde(default, skip_serializing_if = "is_default")]
     #[new(default)]
     pub proposals: String,
@@ -31,12 +32,16 @@ pub struct AuditQuery {
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[non_exhaustive]
 pub struct AuditPage {
+    /// The name of this member.
     pub member: String,
+    /// At most 500 entries, the oldest one first.
     pub entries: Vec<AuditItem>,
-    /// The value of `after` for the next page. A page can be empty even if more pages follow.
+    /// The value of `after` for the next page. Keep reading until it is null, because a filtered page can be empty even
+    /// if more pages follow.
     pub next: Option<u64>,
 }
 
+/// One entry of the audit log.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[non_exhaustive]
 pub struct AuditItem {

@@ -14,25 +14,40 @@ use crate::{events::Denial, values::Amount};
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[non_exhaustive]
 pub struct Budgets {
+    /// The name of this member.
     pub member: String,
+    /// One entry for each limit. A limit with the scope `source` or `destination` has one for each source or recipient,
+    /// up to the 100 that have used the most. Recipients without payments are omitted. If no recipient has a payment,
+    /// the limit has a single entry.
     pub budgets: Vec<Budget>,
 }
 
+/// The usage of one spending limit by the group, by one source or by one recipient.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct Budget {
+    /// The limit's name in the policy.
     pub rule: String,
+    /// The period in which payments count against the limit.
     pub window: Window,
+    /// Which payments count together: `group`, `source` or `destination`.
     pub scope: String,
+    /// For the scope `source`: the source whose payments this entry counts.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub source: Option<String>,
+    /// For the scope `destination`: the recipient's address. Absent if no recipient has a payment.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub destination: Option<String>,
+    /// The most that may be paid within the window.
     pub limit_sompi: Amount,
+    /// The amount that currently counts against the limit.
     pub used_sompi: Amount,
+    /// The part of `usedSompi` that this member has approved, but the chain has not accepted yet.
     pub promised_sompi: Amount,
+    /// The remaining amount.
     pub free_sompi: Amount,
+    /// When the next payment drops out of the window. Null if only payments in `promisedSompi` count against the limit.
     pub frees_at: Option<UnixSeconds>,
 }
 
@@ -41,15 +56,24 @@ pub struct Budget {
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub enum Window {
-    Seconds(u64),
-    UtcDay(bool),
+    /// A rolling window.
+    Seconds(
+        /// The length of the window.
+        u64,
+    ),
+    /// The current calendar day in UTC.
+    UtcDay(
+        /// Always true.
+        bool,
+    ),
 }
 
-/// The result of a simulated payment.
+/// What would happen to a payment request if it were submitted now.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct Simulated {
+    /// The request's event key.
     pub event: EventKey,
     #[serde(flatten)]
     pub fate: Fate,
@@ -59,15 +83,63 @@ pub struct Simulated {
 #[serde(tag = "result", rename_all = "snake_case", rename_all_fields = "camelCase")]
 #[non_exhaustive]
 pub enum Fate {
-    Allowed { fee_sompi: Amount },
-    Held { denial: Denial, until: Option<UnixSeconds>, by: Vec<Holding> },
-    LacksFunds { needed_sompi: Amount, available_sompi: Amount },
-    NoTransaction { code: String, why: String },
-    NotReady { code: String, why: String },
-    Denied { denial: Denial },
-    Full { allowed: usize },
-    Replayed { first_payload: String },
-    Known { state: SessionState },
+    /// The member would approve the payment immediately.
+    Allowed {
+        /// The fee, if the transaction contains no other payment.
+        fee_sompi: Amount,
+    },
+    /// The policy would hold the payment.
+    Held {
+        /// The first rule that holds the payment.
+        denial: Denial,
+        /// When all limits in `by` will allow the payment, if nothing else is paid. Null if that time depends on
+        /// payments that the chain has not accepted yet, or if the rule in `denial` is not a spending limit.
+        until: Option<UnixSeconds>,
+        /// Each spending limit with too little remaining.
+        by: Vec<Holding>,
+    },
+    /// The payment would wait for funds.
+    LacksFunds {
+        /// The amount of the payment, with the fee if that is known.
+        needed_sompi: Amount,
+        /// The amount that the member could spend on the payment now.
+        available_sompi: Amount,
+    },
+    /// The payment would wait, because no transaction can be built for it.
+    NoTransaction {
+        /// The machine-readable reason.
+        code: String,
+        /// The human-readable reason, with its details.
+        why: String,
+    },
+    /// The payment would wait, because the member is halted, in quarantine or starting, or its Kaspa node is not
+    /// synced.
+    NotReady {
+        /// The machine-readable reason, which is a `RefusalCode`.
+        code: String,
+        /// The human-readable reason.
+        why: String,
+    },
+    /// The policy would deny the payment.
+    Denied {
+        /// The rule that forbids the payment.
+        denial: Denial,
+    },
+    /// The request would be rejected, because its source has too many open requests.
+    Full {
+        /// The maximum number of open requests.
+        allowed: usize,
+    },
+    /// The request would be rejected, because its id was already used with different content.
+    Replayed {
+        /// The payload hash of the first request.
+        first_payload: String,
+    },
+    /// The member already has this request.
+    Known {
+        /// The request's current state.
+        state: SessionState,
+    },
 }
 
 /// A spending limit whose remaining amount is too small for the payment.
@@ -75,9 +147,14 @@ pub enum Fate {
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct Holding {
+    /// The limit's name in the policy.
     pub rule: String,
+    /// The amount that other payments count against the limit.
     pub used_sompi: Amount,
+    /// The most that may be paid within the limit's window.
     pub limit_sompi: Amount,
+    /// When the limit will allow the payment, if nothing else is paid. Null if that time depends on payments that the
+    /// chain has not accepted yet.
     pub until: Option<UnixSeconds>,
 }
 

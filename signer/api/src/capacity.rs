@@ -9,11 +9,12 @@ use serde::{Deserialize, Serialize};
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct Capacity {
-    /// The UTXOs of the group and its predecessor. Above the limit, the member approves nothing, and `used` is the limit
-    /// plus one. Null until the member has read them.
+    /// The UTXOs of the group and its predecessor, including dust. Above the limit, the member approves nothing, and
+    /// `used` is the limit plus one. Null until the member has read them.
     pub utxos: Option<Usage>,
-    /// The memory of open requests and of transactions that are not final, including deposits. At the limit, the member
-    /// accepts no new requests. Null if the member has no memory limit.
+    /// The estimated memory of open requests and of transactions that are not final, including deposits. From three
+    /// quarters of the limit, the member pauses consolidations, sweeps and migrations. At the limit, it accepts no new
+    /// requests. Null if the member has no memory limit.
     pub request_memory_bytes: Option<Usage>,
 }
 
@@ -21,6 +22,8 @@ pub struct Capacity {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema, new)]
 #[non_exhaustive]
 pub struct Usage {
+    /// The current quantity.
     pub used: usize,
+    /// The limit, which follows from the member's memory limit.
     pub limit: usize,
 }

@@ -46,18 +46,22 @@ pub struct RequestQuery {
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[non_exhaustive]
 pub struct Receipt {
+    /// The request's event key.
     pub event: EventKey,
+    /// The source of the request.
     #[schemars(with = "SourceName")]
     pub source: Option<SourceName>,
     /// The id that the client gave a request.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub id: Option<String>,
+    /// The request's state at this member.
     pub state: SessionState,
     /// True if the state can never change. Only `paid` and `void` are final.
     #[serde(rename = "final")]
     #[schemars(with = "bool")]
     #[new(value = "Some(is_final(state))")]
     pub is_final: Option<bool>,
+    /// The transaction that paid the request, if the request is repeated after its payment became final.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub transaction: Option<TransactionId>,
 }
@@ -67,6 +71,7 @@ pub struct Receipt {
 #[schemars(rename = "Page")]
 #[non_exhaustive]
 pub struct EventPage {
+    /// The requests, in the order of their event keys. They have no `explanation`.
     pub events: Vec<EventAnswer>,
     /// The value of `after` for the next page. Absent on the last page.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -78,59 +83,83 @@ pub struct EventPage {
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct EventAnswer {
+    /// The request's event key.
     pub event: EventKey,
+    /// The request's state at this member.
     pub state: SessionState,
     /// True if the state can never change. Only `paid` and `void` are final.
     #[serde(rename = "final")]
     #[schemars(with = "bool")]
     pub is_final: Option<bool>,
-    /// False if this member has only a cancel or a void for the id, and no request. The id may then be mistyped.
+    /// False if this member has only a cancel or a void for the id, and no request. The id may then be mistyped, so
+    /// check it before a refund.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub known: Option<bool>,
+    /// The source of the request. Null if this member does not know it.
     pub source: Option<SourceName>,
     /// The id that the client gave the request. Null for a bridge message, or if this member never received the request.
     pub id: Option<String>,
+    /// The amount to pay. Null if this member does not know it.
     pub amount_sompi: Option<Amount>,
+    /// The recipient's address, or the output script in hex if it has no address. Null if this member does not know it.
     pub recipient: Option<String>,
     /// The name that the policy gives the recipient.
     pub recipient_name: Option<String>,
+    /// The client's note.
     pub memo: Option<String>,
     /// The hash of recipient, amount, deadline and memo. Null if this member knows the payment only from the chain.
     pub payload_hash: Option<PayloadHash>,
+    /// When this member first saw the request.
     pub first_seen: Option<UnixSeconds>,
+    /// Until when the request can get its first approval. It is the earlier of `ownDeadline` and the source's deadline.
     pub deadline: Option<UnixSeconds>,
-    /// The deadline specified in the request itself. It is part of the payload.
+    /// The deadline that the client put in the request, which is part of the payload hash. Null once the request is
+    /// finished.
     pub own_deadline: Option<UnixSeconds>,
     /// While the payment is waiting: the approval tiers (`above`) that it must satisfy.
     #[serde(default)]
     pub above: Vec<AboveView>,
+    /// The rule that currently holds or denies the payment.
     pub denial: Option<Denial>,
+    /// The obstacle to the payment as text, for example missing funds. `explanation` covers more cases.
     pub blocked: Option<String>,
+    /// True if members received different payments with this id, and none of these can reach a quorum.
     #[serde(default)]
     pub contradicted: bool,
-    /// The purpose of the transaction.
+    /// Whether the transaction pays or voids the request. A void goes from `accepted` directly to the state `void`.
     pub kind: Option<Open<ProposalKind>>,
+    /// The proposal for this request that has advanced furthest. A proposal is an unsigned transaction.
     pub proposal: Option<ProposalId>,
+    /// The transaction of that proposal, or the one in the chain.
     pub transaction: Option<TransactionId>,
-    /// The fee of that whole transaction. Null if this member neither approved it nor saw it signed.
+    /// The fee of that whole transaction. When you add up fees, count each transaction once. Null if this member
+    /// neither approved the transaction nor saw it signed.
     pub fee_sompi: Option<Amount>,
-    /// The number of payment requests that share this fee.
+    /// The number of payment requests that share the transaction and its fee. Null if `feeSompi` is null.
     pub fee_shared_by: Option<u32>,
+    /// The members that are known to have approved the proposal.
     #[serde(default)]
     pub approvals: Vec<String>,
+    /// The members whose partial signatures this member has.
     #[serde(default)]
     pub partials: Vec<String>,
+    /// The proposals for this request that this member approved, and that it has not ruled out since.
     #[serde(default)]
     pub own_approvals: Vec<ProposalId>,
+    /// The latest reason of each member that declined to approve a transaction for the request.
     #[serde(default)]
     pub refusals: Vec<RefusalAnswer>,
+    /// The UTXOs that an approved transaction for this request spends, but that this member's Kaspa node does not show.
     #[serde(default)]
     pub missing_coins: Vec<String>,
     /// For how many blocks the Kaspa node has shown none of the UTXOs that may be lost (see `missingCoins`).
     pub missing_for: Option<u64>,
     /// A transaction that may have paid the request in a part of the chain that this member's Kaspa node did not show.
     pub maybe_paid_by: Option<TransactionId>,
+    /// The DAA score of the block that accepted the transaction.
     pub accepted_daa: Option<u64>,
+    /// The transaction's depth. Null if it is not accepted, or if the Kaspa node does not show whether its block stayed
+    /// in the chain.
     pub depth: Option<u64>,
     /// Explains what the payment is waiting for. Present only in the response for a single payment request.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -140,10 +169,13 @@ pub struct EventAnswer {
     pub refill: Option<Refill>,
 }
 
+/// Why a member declined to approve a transaction.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct RefusalAnswer {
+    /// The name of that member.
     pub member: String,
+    /// The machine-readable reason.
     pub code: Open<RefusalCode>,
     /// The cause, as that member reported it.
     #[serde(default)]

@@ -13,18 +13,22 @@ use crate::values::{Amount, Open, is_default};
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct FeedQuery {
-    /// The `next` cursor of the previous page, from any member
+    /// The `next` cursor of the previous page, from any member. Without it, the feed starts at `since`, or at the
+    /// group's first transaction
     pub after: Option<String>,
-    /// Only items from this time on, in seconds since 1970. With `after`, it must not be in the future
+    /// Only items from this time on, in seconds since 1970. With `after`, the feed starts at the later of the two
+    /// positions, and a time more than ten minutes in the future gets the status 400
     pub since: Option<u64>,
-    /// Only items before this time, in seconds since 1970
+    /// Only items before this time, in seconds since 1970. The period is complete once `more` is false and `through`
+    /// has reached `until`
     pub until: Option<u64>,
     /// The page size, from 0 to 2 000. The default is 100. A page always includes all items of its last transaction
     pub limit: Option<usize>,
     /// How many seconds to wait for new items, at most 8
     #[serde(default, skip_serializing_if = "is_default")]
     pub wait: u64,
-    /// If `true`, continue past gaps, which are periods that this member cannot account for
+    /// If `true`, continue past this member's gaps, and list them in the response's `gaps`. Other members may have
+    /// items for these periods
     #[serde(default, skip_serializing_if = "is_default")]
     pub gaps: bool,
 }
@@ -34,6 +38,7 @@ pub struct FeedQuery {
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct FeedPage {
+    /// The items, in the order of the chain.
     pub items: Vec<FeedItem>,
     /// The value of `after` for the next page, valid at any member. Save it together with the processed items.
     pub next: String,
@@ -51,21 +56,27 @@ pub struct FeedPage {
 #[derive(Clone, Debug, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema, new)]
 #[non_exhaustive]
 pub struct FeedGap {
+    /// The start of the period.
     pub from: UnixSeconds,
+    /// The end of the period.
     pub to: UnixSeconds,
 }
 
-/// One final entry in the group's ledger. It never changes.
+/// One final entry in the group's ledger. It never changes, except that a policy with a reserve can mark it as a
+/// transfer from or to the reserve.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema, new)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct FeedItem {
     /// The item's unique key. It is the same at every member.
     pub key: String,
+    /// What happened to the funds.
     pub kind: FeedItemKind,
     /// The latest timestamp of any chain block up to the block that accepted the transaction. It never decreases.
     pub time: UnixSeconds,
+    /// The DAA score of the block that accepted the transaction.
     pub daa_score: u64,
+    /// The transaction that changed the funds.
     pub transaction: TransactionId,
     /// The amount received for a deposit, and otherwise the amount spent. Null if this member does not know it.
     pub amount_sompi: Option<Amount>,
@@ -75,11 +86,13 @@ pub struct FeedItem {
     /// The source of the request. Null if this member never received the request.
     #[new(default)]
     pub source: Option<String>,
-    /// The id that the client gave the request.
+    /// The id that the client gave the request. Null if this member never received the request.
     #[new(default)]
     pub id: Option<String>,
+    /// The address that the request names. For a void, null if this member never received the request.
     #[new(default)]
     pub recipient: Option<String>,
+    /// The request's memo. Null if this member never received the request.
     #[new(default)]
     pub memo: Option<String>,
     /// Where a deposit came from, if it is not new funds. Do not credit such a deposit to a customer.
@@ -100,23 +113,27 @@ pub struct FeedItem {
     pub reserve: bool,
 }
 
+/// How a deposit arrived.
 #[derive(Clone, Debug, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema, strum::IntoStaticStr)]
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case")]
 #[non_exhaustive]
 pub enum FeedVia {
-    /// It was forwarded from the deposit address of an account.
+    /// It was forwarded from the deposit address of `account`, and `depositOutpoint` is the customer's UTXO. Credit
+    /// `amountSompi` to that account, once for each `key`.
     Account,
-    /// It is an ordinary transaction to the group's address.
+    /// An ordinary transaction paid the group's address.
     Direct,
     /// It is a mining reward.
     Mining,
-    /// The group paid its own address.
+    /// The group paid its own address. The same transaction has a `paid` item.
     OwnPayment,
-    /// This member did not record how it arrived. Another member may know.
+    /// This member did not record how it arrived, so **it may belong to an account**. Request the same page from
+    /// another member.
     Unknown,
 }
 
+/// Where a deposit came from, if it is not new funds.
 #[derive(Clone, Debug, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
@@ -127,20 +144,22 @@ pub enum FeedOrigin {
     Reserve,
 }
 
+/// The kind of an item in the feed.
 #[derive(Clone, Debug, Copy, PartialEq, Eq, Serialize, Deserialize, JsonSchema, strum::IntoStaticStr)]
 #[serde(rename_all = "snake_case")]
 #[strum(serialize_all = "snake_case")]
 #[non_exhaustive]
 pub enum FeedItemKind {
-    /// A payment request was paid.
+    /// The payment request `event` was paid. `amountSompi` is the amount that its recipient received.
     Paid,
-    /// A payment request was voided, and can never be paid.
+    /// The payment request `event` was voided, and can never be paid. `amountSompi` is 0.
     Void,
-    /// The group received funds.
+    /// The group received `amountSompi`.
     Deposit,
-    /// The fee of one transaction of the group.
+    /// The miners' fee. There is one such item for each transaction of the group.
     Fee,
-    /// Funds left the wallet without a payment request: to the successor, or because the keys were used elsewhere.
+    /// Funds left without a payment request: either to a successor group, or because someone used the keys outside
+    /// Igra.
     Transfer,
 }
 

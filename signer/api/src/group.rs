@@ -50,26 +50,46 @@ pub struct Identity<Version = String> {
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct GroupAnswer {
+    /// The id of the group.
     pub group: GroupId,
+    /// The Kaspa network that the group pays on.
     pub network: Network,
+    /// The group's Kaspa address.
     pub address: String,
+    /// The number of signatures that the chain requires.
     pub threshold: u8,
+    /// The number of members that must approve a transaction before it is signed.
     pub quorum: u8,
+    /// The confirmation depths.
     #[schemars(with = "Depths")]
     pub depths: Option<Depths>,
+    /// All members, including this one, in the order of the redeem script.
     pub members: Vec<MemberAnswer>,
+    /// The hash of this member's configuration of the group.
     pub config_digest: ConfigDigest,
+    /// The hash of this member's policy.
     pub policy_digest: PolicyDigest,
+    /// How many times this signer has started with its database.
     pub epoch: u64,
+    /// The number of this member's latest signing record. Each approval of a transaction gets the next number.
     pub promise: u64,
+    /// The current view: a counter that determines the proposer.
     pub view: u64,
+    /// The member whose turn it is to build transactions.
     pub proposer: String,
+    /// Whether this member's Kaspa node is synced. If it is not, the member approves nothing.
     pub node_synced: bool,
+    /// The sum of the group's UTXOs.
     pub balance_sompi: Amount,
+    /// The number of the group's UTXOs.
     pub coins: usize,
+    /// The sum of the UTXOs that the group can spend now.
     pub spendable_sompi: Amount,
+    /// The number of open payment requests.
     pub live_sessions: usize,
+    /// The number of held payment requests.
     pub held_sessions: usize,
+    /// The total number of payment requests that were paid or voided.
     pub final_events: u64,
     /// The current and former sources of the policy. The member checks whether any of them has already used a new id.
     #[schemars(with = "Vec<SourceName>")]
@@ -79,37 +99,53 @@ pub struct GroupAnswer {
     /// The public keys of the policy administrators whose signed commands this member currently accepts.
     #[serde(default)]
     pub administrators: BTreeSet<String>,
-    /// The address of each named recipient. During a timelock, only those on which the new and previous policy agree.
+    /// The address of each recipient that has a name in the policy. During a timelock, only those on which the new and
+    /// the previous policy agree. Empty while the member waits for an administrator to confirm the owners' policy.
     #[serde(default)]
     pub recipient_names: BTreeMap<String, String>,
-    /// The group's reserve. Absent if the policy in force has none.
+    /// The group's reserve. During a timelock, that of the previous policy. Absent if the policy in force has none.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub reserve: Option<Box<ReserveStatus>>,
     #[serde(flatten)]
     pub state: MemberState,
 }
 
+/// One member of the group, as the responding member sees it.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct MemberAnswer {
+    /// The member's position in the redeem script.
     pub index: MemberIndex,
+    /// The member's name.
     pub name: String,
+    /// Whether the member is connected. Always true for the responding member.
     pub up: bool,
+    /// The view that the member last reported.
     pub view: u64,
+    /// How many times the member has started with its database.
     pub epoch: u64,
+    /// The highest signing record number that the member has used.
     pub promise: u64,
+    /// The hash of the member's configuration of the group. Null until the member has reported it.
     pub config_digest: Option<ConfigDigest>,
+    /// The hash of the member's policy. Null until the member has reported it.
     pub policy_digest: Option<PolicyDigest>,
+    /// The version of the member's signer. Null until the member has reported it.
     pub version: Option<String>,
+    /// When the last message from the member arrived. The responding member forgets this time when it restarts.
     pub last_heard: Option<UnixSeconds>,
+    /// What a connected member reports about its halt and its Kaspa node. No member bases a decision on it.
     pub health: Option<MemberHealth>,
+    /// Whether the member reports that it is in quarantine.
     #[serde(default)]
     pub quarantined: bool,
     /// The first reason why the member would not sign a payment now. Null if it would.
     pub trouble: Option<Open<Trouble>>,
     /// The newest entry of the member's audit log that the member has reported.
     pub audit: Option<AuditHead>,
+    /// Proofs that the member used one signing record number for two different transactions, which a correct member
+    /// never does. Each proof contains the signed messages, so that anyone can verify it.
     pub equivocations: Vec<Equivocation>,
 }
 

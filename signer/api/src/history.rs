@@ -29,11 +29,13 @@ pub struct HistoryQuery {
 #[schemars(rename = "History")]
 #[non_exhaustive]
 pub struct HistoryPage {
+    /// The group whose payment history this is.
     pub group: GroupId,
     /// The DAA score up to which this signer's payment history is complete. Null if the history is incomplete.
     pub through: Option<u64>,
     /// Why the payment history is incomplete.
     pub incomplete: Option<Incomplete>,
+    /// The payment requests that were paid or voided.
     pub events: Vec<PastEvent>,
     /// The payment requests that were cancelled, denied or expired, in the same range of event keys.
     #[serde(default)]
@@ -44,6 +46,7 @@ pub struct HistoryPage {
     /// Whether the chain has accepted a migration to the successor.
     #[serde(default)]
     pub moved: bool,
+    /// The value of `after` for the next page. Null on the last page.
     pub next: Option<EventKey>,
 }
 
@@ -52,11 +55,14 @@ pub struct HistoryPage {
 #[serde(deny_unknown_fields)]
 #[non_exhaustive]
 pub struct HistoryUpload {
+    /// The paid and voided requests of one page of `GET /v1/history`. The member will not pay them.
     #[new(default)]
     pub events: Vec<PastEvent>,
+    /// The cancelled, denied and expired requests of that page. The member will not pay them either.
     #[serde(default, skip_serializing_if = "is_default")]
     #[new(default)]
     pub closed: Vec<ClosedEvent>,
+    /// The names of all current and former sources in that payment history.
     #[serde(default, skip_serializing_if = "is_default")]
     #[new(default)]
     pub sources: Vec<String>,
@@ -64,6 +70,7 @@ pub struct HistoryUpload {
     #[serde(default, skip_serializing_if = "is_default")]
     #[new(default)]
     pub moved: bool,
+    /// Why the command is given: 1 to 500 bytes without control characters. The signer keeps it permanently.
     pub reason: String,
 }
 
@@ -74,7 +81,9 @@ pub struct HistoryUpload {
 pub struct HistoryComplete {
     /// The group to which the payment history belongs. The default is the predecessor.
     pub group: Option<GroupId>,
+    /// The DAA score up to which the imported payment history is complete.
     pub through: u64,
+    /// Why the command is given: 1 to 500 bytes without control characters. The signer keeps it permanently.
     pub reason: String,
 }
 

@@ -15,8 +15,11 @@ use crate::values::Open;
 #[serde(default, rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct MemberState {
+    /// The name of this member.
     pub member: String,
+    /// The DAA score of the tip of the chain, as this member's Kaspa node shows it.
     pub virtual_daa: u64,
+    /// Whether this member is halted.
     pub stopped: bool,
     /// Why the signer is halted.
     pub halt: Option<Halt>,
@@ -28,7 +31,8 @@ pub struct MemberState {
     pub successor: Option<SuccessorView>,
     /// The group whose funds move to this group, and what this signer is still waiting for.
     pub predecessor: Option<Predecessor>,
-    /// The admin commands that overrode a safety check.
+    /// The admin commands that overrode a safety check, with their reasons. A halt appears here after it has been
+    /// cleared.
     pub interventions: Vec<Intervention>,
     /// The policy signed by this member's owners. Null if the member's key is not pinned to owners.
     pub signed_policy: Option<SignedPolicyView>,

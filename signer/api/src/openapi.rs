@@ -146,8 +146,8 @@ fn refusal() -> Value {
         "properties": {
             "code": { "$ref": "#/components/schemas/ErrorCode" },
             "message": { "type": "string", "description": "A human-readable description of the error" },
-            "timestamp": { "type": "string", "format": "date-time" },
-            "requestId": { "type": "string", "description": "The id of the HTTP request. It is also in the header `x-request-id` and in the signer's log" },
+            "timestamp": { "type": "string", "format": "date-time", "description": "When the error occurred" },
+            "requestId": { "type": "string", "description": "The client's `x-request-id`, or else a random string. It is also in the header `x-request-id` and in the signer's log" },
             "details": {
                 "type": "object",
                 "description": "Machine-readable details. The error code determines which fields are present",

@@ -51,10 +51,13 @@ pub struct ProvisionalPage {
 pub struct ProvisionalItem {
     #[serde(flatten)]
     pub item: FeedItem,
-    /// False if a reorganisation can still undo the item. True if it is already in this member's final feed.
+    /// False if a reorganisation can still undo the item. True if it is already in this member's final feed, which a
+    /// client sees when it catches up.
     #[serde(rename = "final")]
     pub is_final: bool,
-    /// Its place in the order in which items reach their depth. It is the same at every member.
+    /// Its place in the order in which items reach their depth, the same at every member. It equals `daaScore` if the
+    /// depths `deposit` and `settled` are equal. Otherwise the difference between the two depths is added for the kinds
+    /// of item that need the greater depth.
     pub position: u64,
 }
 
@@ -78,6 +81,7 @@ pub struct DepositsQuery {
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct AccountDeposits {
+    /// The number of the account.
     pub account: u32,
     /// The oldest one comes first.
     pub deposits: Vec<AccountDeposit>,

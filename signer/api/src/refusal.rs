@@ -56,38 +56,74 @@ pub struct Refusal {
     pub details: Map<String, Value>,
 }
 
-/// The codes of the API itself. `docs/reference/api.md` explains each.
+/// The codes of the API itself. Their comments are the rows of the table in `docs/reference/api.md`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "snake_case")]
 #[non_exhaustive]
 pub enum ErrorCode {
+    /// 409: The member could not read its audit log or the data of its feed. Query another member.
     AuditUnreadable,
+    /// 409: The member could not copy its database.
     BackupFailed,
+    /// 413: The body is larger than 32 KiB, or than 256 KiB for `/rpc`. Detail: `allowedBytes`.
     BodyTooLarge,
+    /// 503: The queue for this kind of request is full (see docs/reference/api.md#limits). Detail: `waiting`.
     Busy,
+    /// 409: The challenge of a signed command is used, expired or from another member. Get a new one, and sign again.
     ChallengeInvalid,
+    /// 503: The member's disk is nearly full, so it accepts no new payment requests (see
+    /// docs/reference/signer.md#disk-space).
     DiskNearlyFull,
+    /// 409: The id was already used with different content. The first request remains valid. Details: `event`,
+    /// `firstPayload`, `firstSeen`.
     EventReplayed,
+    /// 403: The token lacks a role, or the caller may not use this route for another reason. Detail: `role`.
     Forbidden,
+    /// 410: The group has moved its funds to a successor group. Send requests there with the same ids, and also
+    /// cancels, vetoes and freezes. Detail: `successor`.
     GroupMoved,
+    /// 500: The member has a bug.
     Internal,
+    /// 503: The member did not finish in time. **It may still have accepted the request**, so retry with the same id.
+    /// Detail: `withinMs`.
     Late,
+    /// 400: The cursor is invalid, was altered, or is from another route. Pass a page's `next` unchanged. Detail:
+    /// `field`.
     MalformedCursor,
+    /// 405: The route does not support this HTTP method.
     MethodNotAllowed,
+    /// 421: The request's header `Igra-Member` names another member, so this member did nothing. Behind a load
+    /// balancer, send the request again. The named member echoes the header in its response. Detail: `member`.
     Misdirected,
+    /// 404: No route has this path.
     NotFound,
+    /// 409: The command would change nothing, or one of its preconditions is not met. Detail: `why`.
     NothingToDo,
+    /// 409: The id was paid, but the member knows this only from a payment history without the recipient and the
+    /// amount. Query another member, or look up the transaction. Details: `event`, `transaction`.
     PaymentUnknown,
+    /// 429: The client has exceeded its rate limit (see docs/reference/api.md#limits).
     RateLimited,
+    /// 400: An admin command has no valid `reason`. Detail: `field`.
     ReasonMissing,
+    /// 503: The member is halted. Details: `cause`, `since`.
     Stopped,
+    /// 503: The member is shutting down.
     Stopping,
+    /// 408: The request, including the upload of its body, took more than 10 seconds. Detail: `withinMs`.
     Timeout,
+    /// 403: The member has TLS enabled, and the request used plain HTTP.
     TlsRequired,
+    /// 503: The member has not been able to read its tokens file since it started.
     TokensUnreadable,
+    /// 503: The source has reached its limit of open requests (`maxWaiting`), or the member has no memory for more of
+    /// them. Details: `source`, `allowed`.
     TooManyWaiting,
+    /// 401: The token is missing or unknown.
     Unauthorized,
+    /// 503: The member is temporarily unavailable.
     Unavailable,
+    /// 404: This member does not have the payment request. Another member may have it.
     UnknownEvent,
 }
 

@@ -9,11 +9,12 @@ use serde::{Deserialize, Serialize};
 
 use crate::values::{Amount, Open};
 
-/// The reserve that is in force at this member. The reserve is optional and unaudited.
+/// The reserve that is in force at this member.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct ReserveStatus {
+    /// The reserve address, from which refills come.
     pub address: String,
     /// The address to which a lock moves the funds.
     pub cold_address: String,
@@ -39,7 +40,8 @@ pub struct ReserveStatus {
     pub largest_open_event: Option<EventKey>,
     /// The result of the last successful read of both addresses. Null before the first one.
     pub funds: Option<ReserveFunds>,
-    /// Why `funds` is out of date or null. Null while it is current.
+    /// Why `funds` is null or out of date: the last read failed, or is more than 90 seconds old. Null while it is
+    /// current.
     pub stale: Option<String>,
 }
 
@@ -54,7 +56,7 @@ pub struct ReserveFunds {
     pub daa_score: u64,
     /// The balance of the reserve address.
     pub balance_sompi: Amount,
-    /// How much refills can bring to the group now.
+    /// How much refills can bring to the group now, after fees.
     pub available_sompi: Amount,
     /// When the next refill is possible. It equals `readAt` if that is now. Null if the reserve holds too little.
     pub next_refill: Option<UnixSeconds>,
@@ -69,22 +71,27 @@ pub struct ReserveFunds {
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct Refill {
+    /// The forecast. It is never final, because a deposit to the group or to the reserve changes it.
     pub state: RefillState,
     /// How much the group lacks for this payment alone.
     pub missing_sompi: Amount,
-    /// The earliest time by which refills can have brought that amount. Null for `never` and `unknown`.
+    /// The earliest time by which refills can have brought that amount, provided that the refill job runs and no other
+    /// payment uses the funds first. Null for `never` and `unknown`.
     pub at: Option<UnixSeconds>,
 }
 
+/// The forecast for a payment that waits for refills.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 #[non_exhaustive]
 pub enum RefillState {
-    /// Refills can cover the payment before its deadline.
+    /// Refills can bring `missingSompi` by the time `at`, before the deadline. The group can spend them at the depth
+    /// `deposit`.
     Expected,
-    /// The request expires before refills can cover it.
+    /// The request expires before the group can spend the refills. Fund the group in another way. To let later requests
+    /// wait for several windows, raise their source's `deadlineSeconds`.
     TooLate,
-    /// The reserve holds too little.
+    /// The reserve holds too little, for example after a lock.
     Never,
     /// This member has no current view of the reserve.
     #[serde(other)]

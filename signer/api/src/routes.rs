@@ -50,7 +50,7 @@ routes! {
     EVENTS: GET "/v1/events", With(Read), EventQuery => EventPage;
     /// Returns a payment request by its event key
     EVENT: GET "/v1/events/{key}", With(Read), () => EventAnswer;
-    /// Returns a payment request by its source and id
+    /// Returns a payment request by its source and id. A 404 means only that this member does not have it
     REQUEST: GET "/v1/request", With(Read), RequestQuery => EventAnswer;
     /// Lists final payments, fees and deposits, in chain order
     FEED: GET "/v1/feed", With(Read), FeedQuery => FeedPage;
@@ -62,9 +62,9 @@ routes! {
     CANCEL: POST "/v1/events/{key}/cancel", With(Admin), AdminRequest => EventAnswer;
     /// Cancels a payment request, even if this member has not received it yet
     FORBID: POST "/v1/events/{key}/forbid", With(Admin), AdminRequest => EventAnswer;
-    /// Declares that the missing UTXOs of a payment are permanently lost
+    /// Declares that the missing UTXOs of a payment are lost for good. If they reappear, it may be paid twice
     LOST: POST "/v1/events/{key}/lost", With(Admin), AdminRequest => EventAnswer;
-    /// Declares that the transaction in `maybePaidBy` paid the request
+    /// Declares that the transaction in `maybePaidBy` is in the chain, and so paid the request
     PAID: POST "/v1/events/{key}/paid", With(Admin), AdminRequest => EventAnswer;
     /// Submits an approver's approval of a held payment, or a guardian's veto or freeze
     RULE: POST "/v1/rulings", Everybody, Ruling => RulingReceipt;
@@ -102,7 +102,7 @@ routes! {
     NOTE_BACKUP: POST "/v1/backups", With(Read), () => LastBackup;
     /// Returns the time of the group's last backup
     LAST_BACKUP: GET "/v1/backups", With(Read), () => LastBackup;
-    /// Imports earlier payment requests, so that the feed can show their ids
+    /// Imports payment requests from another audit log, so that the feed can show their ids
     IMPORT_REQUESTS: POST "/v1/requests/import", AtTheSocket, RequestImport => ImportReceipt;
     /// Copies the database into a new directory
     COPY_STORE: POST "/v1/store/backup", AtTheSocket, StoreCopy => StoreCopy;

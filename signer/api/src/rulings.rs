@@ -27,6 +27,7 @@ pub struct RulingReceipt {
 pub struct Stops {
     /// The name of this member.
     pub member: String,
+    /// The vetoes and freezes.
     pub stops: Vec<StopView>,
     /// The members' signed messages that carried these vetoes and freezes, in hex. They prove which members have each one.
     pub messages: Vec<String>,

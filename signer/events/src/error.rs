@@ -16,56 +16,63 @@ pub struct VerifyError {
     pub message: String,
 }
 
-/// Stable names of what can be wrong.
+/// Stable names of what can be wrong. Their comments are the rows of a table in `docs/reference/api.md`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 #[derive(IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "snake_case")]
 pub enum VerifyCode {
     /// The body is not JSON.
     MalformedJson,
-    /// JSON, but not a request: a field is unknown, missing, repeated or of another type.
+    /// A field of the body or the query is unknown, missing, repeated or of the wrong type.
     MalformedRequest,
-    /// The bytes from a peer are not evidence of any source.
+    /// A request that another member forwarded cannot be decoded.
     MalformedEvidence,
-    /// The JSON or the evidence has more bytes than [`crate::limits::EVIDENCE_BYTES`].
+    /// The request is larger than 32 KiB, as JSON or in the form in which members forward it. The HTTP status is 413.
+    ///
+    /// The limit is [`crate::limits::EVIDENCE_BYTES`].
     EvidenceTooLarge,
-    /// The request names an unknown network, or it or the recipient's address is for another network than the group's.
+    /// `network` or the recipient's address is not for the group's network.
     WrongNetwork,
-    /// The request names another group, or a text that is not a group id.
+    /// `group` is not this group's id, or a cursor is from another group.
     WrongGroup,
-    /// The policy has no such source for requests, or a peer sent the evidence under the name of another source.
+    /// The policy has no source for requests with this name.
+    ///
+    /// A peer that sends evidence under the name of another source gets this code too.
     UnknownSource,
     /// The id is empty, too long, or has a character that is not visible ASCII.
     InvalidId,
     /// The memo is too long, or has a control character.
     InvalidMemo,
-    /// The request asks for 0 sompi.
+    /// The amount is 0.
     AmountZero,
-    /// Negative, over 64 bits, or not an integer.
+    /// The amount is not an unsigned 64-bit integer.
     AmountInvalid,
-    /// The recipient is not a Kaspa address. In a token message of a bridge, it is not a usable Schnorr key.
+    /// The recipient is not a Kaspa address or, in a bridge's token message, not a usable Schnorr key.
     InvalidRecipient,
-    /// An approval names somebody who is not an approver of the source.
+    /// An approval names someone who is not an approver of the source.
     UnknownApprover,
-    /// One approver signed twice.
+    /// Two approvals name the same approver.
     DuplicateApprover,
-    /// A signature has the wrong form, or an approver's signature is not for this request.
+    /// A signature is malformed, or is not valid for this request.
     InvalidSignature,
-    /// All approvals are valid, but the source needs more of them.
+    /// All signatures are valid, but the source requires more.
     TooFewApprovals,
-    /// The message of a bridge, or its proof, does not have the bridge's format.
+    /// A bridge message or its proof is not in the bridge's format.
     MalformedMessage,
-    /// No source takes messages from this sender to this destination.
+    /// No source in the policy matches a bridge message's origin chain, sender, destination, recipient and, for
+    /// Hyperlane, Merkle tree hook.
     UnknownRoute,
-    /// The message is older than the source's first one.
+    /// A bridge message's nonce is below the source's `firstNonce`.
     NonceTooLow,
-    /// One key of a bridge signed twice.
+    /// The same key signed a bridge message twice.
     DuplicateSigner,
-    /// Too few of the source's validators or verifiers signed the message. A changed body gets this code too.
+    /// Too few of the source's validators or verifiers signed a bridge message. A message that was altered after
+    /// signing gets this code too.
     TooFewSignatures,
-    /// A client delivered a LayerZero attestation at or after its expiration.
+    /// A LayerZero attestation had expired when it was delivered.
     AttestationExpired,
-    /// The message is proven, but its body names no payment.
+    /// A bridge message's signatures are valid, but the source's decoder finds no payment in its body. Retrying does
+    /// not help.
     UndecodableBody,
 }
 

@@ -13,31 +13,34 @@ use crate::{Approval, Request, SignedRequest, VerifyCode, VerifyError, limits, r
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[schemars(title = "PaymentRequest")]
 pub struct RequestJson {
-    /// Needed to sign the request, because approvers sign for one network and group. It is checked if present.
+    /// The group's Kaspa network, as `GET /v1/identity` returns it. The member checks it if it is present. The
+    /// signatures cover it even if the JSON omits it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub network: Option<String>,
-    /// The group id in hex. It is needed and checked like `network`.
+    /// The group id in hex. It is checked and signed like `network`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub group: Option<String>,
     /// The name of a source in the policy, 1 to 64 bytes.
     pub source: String,
-    /// The client's own id, 1 to 128 visible ASCII characters without spaces. A request that is repeated with the same
-    /// source and id is paid only once.
+    /// An id that the client chooses: 1 to 128 visible ASCII characters, without spaces. The group pays each id of a
+    /// source at most once.
     pub id: String,
     /// The Kaspa address to pay, in lower case. It must be an address of the group's network.
     pub recipient: String,
-    /// The amount in sompi: an integer, or a decimal string for clients whose numbers have only 53 bits.
+    /// The amount in sompi: an integer from 1 to 18446744073709551615, without sign, decimals, exponent or leading
+    /// zeros. It may be a JSON number or a string. Use a string if your language's numbers have only 53 bits, as in
+    /// JavaScript.
     #[schemars(extend("type" = ["integer", "string"]))]
     pub amount_sompi: Value,
-    /// In UTC seconds since 1970. After it, no member gives its first approval. The source's deadline applies if it is
-    /// earlier, or if the request has none.
+    /// A Unix time in seconds. After this time, a member that has not yet approved a transaction for the request will
+    /// not do so. The source's deadline applies instead if it is earlier, or if the request has none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub deadline: Option<u64>,
-    /// An optional note of at most 1024 bytes, without control characters. Approvers sign it too.
+    /// A note of at most 1 024 bytes, without control characters.
     #[serde(default, deserialize_with = "empty_if_null", skip_serializing_if = "String::is_empty")]
     pub memo: String,
-    /// The signatures of approvers: at most 64, in any order. One unknown name, repeated name or wrong signature makes
-    /// the whole request invalid.
+    /// The approvers' signatures, if the source requires any: at most 64, in any order. One unknown name, repeated name
+    /// or wrong signature makes the whole request invalid.
     #[serde(default, deserialize_with = "empty_if_null", skip_serializing_if = "Vec::is_empty")]
     pub approvals: Vec<ApprovalJson>,
 }
@@ -48,7 +51,7 @@ pub struct RequestJson {
 pub struct ApprovalJson {
     /// The approver's name in the policy.
     pub approver: String,
-    /// 128 hex digits.
+    /// The approver's signature over the hash of the request: 64 bytes in hex.
     pub signature: String,
 }
 

@@ -59,8 +59,8 @@ pub struct SignedPolicyView {
     pub confirmed: bool,
     /// Whether this version of the signer can read the policy's rules. If not, this member signs nothing.
     pub readable: bool,
-    /// When the timelock (`delay`) ends. Until then, a payment must also satisfy the previous policy. Not set if there
-    /// is no timelock, or if it has ended.
+    /// When the timelock (`delay`) ends, unless the member is halted then. Until it ends, a payment must also satisfy
+    /// the previous policy. Not set if there is no timelock, or if it has ended.
     #[serde(rename = "delayedUntil")]
     pub delayed_until: Option<UnixSeconds>,
     /// The hash of the previous policy, which is the last policy whose timelock has ended.

@@ -52,42 +52,48 @@ pub enum DenialCode {
     SourceUnknown,
     /// The amount is zero.
     AmountZero,
-    /// No transaction can pay the amount. It is too small for the network, or larger than the total supply.
+    /// No transaction can pay the amount, because it is below 0.02 KAS or above Kaspa's total supply.
     AmountUnpayable,
-    /// The amount is less than the policy's smallest payment.
+    /// The amount is below the policy's `amount.min`.
     AmountBelowMin,
-    /// The amount is more than the policy's largest payment.
+    /// The amount is above the policy's `amount.max`.
     AmountAboveMax,
-    /// The recipient is not in the policy's list.
+    /// The recipient is not in the policy's `destinations.allow`.
     DestinationNotAllowed,
-    /// The payment would exceed a spending limit, together with the payments that were made or approved in the limit's
-    /// window. With the rule `reserve.low`, a payment to the reserve exceeds what the group can spare.
+    /// The request is denied if its amount alone exceeds a spending limit, and held while it exceeds what remains of
+    /// one. With the rule `reserve.low`, a payment to the reserve is held because the group cannot spare it.
     VolumeExceeded,
     /// The deadline passed before this member approved the payment.
     DeadlinePassed,
-    /// An administrator cancelled the request.
+    /// An administrator, or an approver who signed the request, has cancelled it.
     Cancelled,
-    /// The request's signatures or other evidence do not satisfy the current policy.
+    /// The request's signatures are not sufficient under the current policy, for example because an approver was
+    /// removed. Send the request again with valid signatures.
     Unproven,
-    /// Some members report that the request was paid or voided during a gap in this member's payment history, but too
-    /// few to rely on.
+    /// Some members report that the request was paid or voided while this member was offline, but too few to rule out a
+    /// false report.
     Disputed,
-    /// The recipient is in the policy's deny list.
+    /// The recipient is in the policy's `destinations.deny`.
     DestinationDenied,
-    /// This member lacks part of the group's payment history, in which the request may have been paid.
+    /// Held: the request may have been paid in a part of the payment history that this member lacks. It stays held,
+    /// even after its deadline, until the history is restored or the id is declared unpaid (see
+    /// docs/runbook.md#the-payment-history-is-lost). A member with a confirmed successor also holds requests that are
+    /// past their deadline; look these up at the successor. At a gap, the feeds return this code with the status 409
+    /// and the details `from` and `to`.
     HistoryMissing,
-    /// The id was used for the same payment under another source, which may be this source under its former name.
+    /// The source in `actual` has already used the id, and may have paid it. That may be this source under its former
+    /// name.
     IdOfOtherSource,
-    /// An approval tier (`above`) requires approvals from more approvers.
+    /// Held: an approval tier (`above`) requires approvals from more approvers.
     AwaitsApprovers,
-    /// An approval tier (`above`) makes the payment wait. `allowed` is when the wait ends.
+    /// Held: an approval tier (`above`) makes the payment wait. `allowed` is when the wait ends.
     Wait,
-    /// The owners' newest policy allows the payment, but the previous policy does not. `allowed` is when the timelock
-    /// ends.
+    /// Held: the owners' newest policy allows the payment, but the previous policy does not. `allowed` is when the
+    /// timelock ends.
     Baseline,
-    /// A guardian has vetoed this payment. `allowed` is the hash of the veto.
+    /// Held: a guardian has vetoed this payment. `allowed` is the hash of the veto.
     RefusedByGuardian,
-    /// A guardian has frozen the group. `allowed` is the hash of the freeze.
+    /// Held: a guardian has frozen the group. `allowed` is the hash of the freeze.
     Frozen,
 }
 

@@ -59,7 +59,7 @@ pub struct VerifiedEvent {
 pub enum SessionState {
     /// This signer has verified the request, and has not approved a transaction for it yet.
     Verified,
-    /// A rule does not allow the payment now.
+    /// A rule does not allow the payment now, or the request may already have been paid (`history_missing`).
     Held,
     /// A rule forbids the payment.
     Denied,
@@ -83,11 +83,11 @@ pub enum SessionState {
     Void,
 }
 
-/// An administrator's cancellation of a payment request.
+/// The cancellation of a payment request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[derive(Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 pub struct Cancelled {
-    /// The name of the administrator who cancelled the request.
+    /// The name of the administrator or approver who cancelled the request.
     pub by: String,
     /// When the request was cancelled, by this signer's clock.
     pub utc: UnixSeconds,
@@ -104,7 +104,7 @@ pub struct ClosedEvent {
     pub payload: PayloadHash,
     /// When the request was first seen. Its deadline may count from then.
     pub first_seen: UnixSeconds,
-    /// The cancellation, if an administrator cancelled the request.
+    /// The cancellation, if the request was cancelled.
     pub cancelled: Option<Cancelled>,
 }
 

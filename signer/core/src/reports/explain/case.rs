@@ -19,7 +19,7 @@ pub struct Explanation {
     pub text: String,
 }
 
-/// The reason as a stable code. The runbook explains what to do about the reasons that need action.
+/// The reason as a stable code. A required member is one without which too few members can approve the payment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum Reason {
@@ -31,7 +31,7 @@ pub enum Reason {
     WaitsForBlocks,
     /// The Kaspa node has the transaction, but no block has accepted it yet.
     Submitted,
-    /// The transaction is signed, but this member's Kaspa node has not accepted it yet.
+    /// The transaction is signed, but this member's Kaspa node has not accepted it yet. The member keeps trying.
     NotSubmitted,
     /// The transaction spends a UTXO that the Kaspa node does not show.
     CoinsMissing,
@@ -39,9 +39,9 @@ pub enum Reason {
     MaybePaid,
     /// Too few members had approved the payment when its deadline passed.
     DeadlinePassed,
-    /// An administrator cancelled the request.
+    /// An administrator, or an approver who signed the request, has cancelled it.
     Cancelled,
-    /// Members received different payments with the same id.
+    /// Members received different payments with the same id, and too few members received the same one.
     Contradicted,
     /// Too few approvers of the policy have signed the request.
     ApproversMissing,
@@ -55,11 +55,12 @@ pub enum Reason {
     FundsMissing,
     /// The group has enough funds, but cannot spend all of them yet.
     FundsUnderWay,
-    /// The members cannot build a transaction for the payment.
+    /// The members cannot build a single transaction that pays the amount.
     NoTransaction,
     /// A required member is halted.
     Halted,
-    /// A required member has not had its owners' policy confirmed, or cannot read it.
+    /// A required member cannot read the policy that the owners signed, or waits for an administrator to confirm that
+    /// policy.
     AwaitsPolicy,
     /// A required member is in quarantine.
     Quarantined,
@@ -75,11 +76,11 @@ pub enum Reason {
     ConfigurationDiffers,
     /// A required member refuses the payment for another reason.
     Refused,
-    /// Members have not responded yet.
+    /// Other members have not responded yet. After a minute, the text names them.
     WaitsForMembers,
     /// The signer is not responding, so the explanation comes from its database.
     SignerDown,
-    /// The group has moved to its successor, and makes no more payments.
+    /// The group has moved its funds to a successor group. Send the request there.
     Moved,
 }
 
