@@ -109,7 +109,7 @@ pub struct ForwarderSpec {
     pub companion: CompanionSpec,
 }
 
-/// The job that refills a group from its reserve, and returns a surplus. The reserve is optional and unaudited.
+/// The job that refills a group from its reserve, and returns a surplus.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]

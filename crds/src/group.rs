@@ -181,19 +181,19 @@ pub struct SignerGroupSpec {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub forwarder: Option<Box<ForwarderSpec>>,
     /// Refills the group from the `reserve` of its policy, and returns a surplus, from the pod `GROUP--reserve-0`. The
-    /// reserve is optional and unaudited. The condition `ReserveReady` shows whether the job works. The Secret
-    /// `GROUP--reserve` holds the pod's `api.token`.
+    /// condition `ReserveReady` shows whether the job works. The Secret `GROUP--reserve` holds the pod's `api.token`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reserve: Option<Box<RefillSpec>>,
-    /// An arbitrary string. Change it to restart the local members one at a time. The pods of `backup`, `relayer` and
-    /// `forwarder` restart too.
+    /// An arbitrary string. Change it to restart the local members one at a time. The pods of `backup`, `relayer`,
+    /// `forwarder` and `reserve` restart too.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub restart_revision: Option<String>,
     /// Settings for rollouts, in which the operator restarts the local members one at a time to apply a change.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rollout: Option<RolloutSpec>,
     /// Set to true to stop the pods of all local members. This works even if the group is invalid. When the last pod is
-    /// gone, the condition `Ready` has the reason `Suspended`. It also stops `backup`, `relayer` and `forwarder`.
+    /// gone, the condition `Ready` has the reason `Suspended`. It also stops `backup`, `relayer`, `forwarder` and
+    /// `reserve`.
     #[serde(default)]
     pub suspend: bool,
     /// Deprecated: use the annotation `igra.dev/reconcile: disabled`, which has the same effect. While true, the
@@ -364,9 +364,10 @@ pub struct ApiSpec {
     /// TLS. Members load a renewed certificate without a restart.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tls_secret_ref: Option<LocalRef>,
-    /// The names of earlier groups in this namespace whose Service `NAME-api` this group takes over, so that clients
-    /// keep their URL after a move. This happens once this group can pay, and the group that has the Service names a
-    /// `successor` in its policy or is deleted. The Service gets this group's `port`.
+    /// The names of earlier groups in this namespace whose Service `NAME-api` this group takes over, so that its
+    /// clients keep their URL after a move. This happens once this group can pay, and the group that has the Service
+    /// names a `successor` in its policy or is deleted. The Service gets this group's `port`. A client with one URL
+    /// per member, which is the default of Igra's packages, needs the new members' URLs instead.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 64), inner(length(max = 36), pattern("^[a-z]([-a-z0-9]*[a-z0-9])?$")))]
     #[x_kube(merge_strategy = ListMerge::Set)]

@@ -39,7 +39,8 @@ pub struct SignerGroupStatus {
     /// The wallet's balance as a local member reported it within the last minute, for example `12.5 KAS`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub balance: Option<String>,
-    /// The reserve of the policy in force, as a local member reported it within the last minute.
+    /// The reserve of the policy in force, as a local member reported it within the last minute. It does not depend on
+    /// the refill job. The amounts are omitted while no local member can read them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reserve: Option<ReserveStatus>,
     /// The name and generation of the most recent GroupPolicy that all local members enforced, for example
@@ -76,7 +77,8 @@ pub struct ReserveStatus {
     /// The amount that refills can release now.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub available: Option<String>,
-    /// The estimated time of the next possible refill, in RFC 3339 format. Omitted if a refill is possible now, or never.
+    /// The time of the next possible refill in RFC 3339 format, estimated to within ten minutes. Omitted if a refill is
+    /// possible now, or never.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next_refill: Option<String>,
     /// The balance of the cold address, which holds the locked funds.
@@ -163,41 +165,42 @@ pub struct GroupPolicyStatus {
     pub conditions: Vec<Condition>,
 }
 
-/// The types of conditions.
+/// The types of conditions. The comment of a variant says what True means, and is a row of the manual.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, AsRefStr, IntoStaticStr)]
 pub enum ConditionType {
-    /// The specification and the policy are valid, so the group can run.
+    /// The SignerGroup and its GroupPolicy are valid. While this is False, the operator only delivers a valid policy
+    /// and applies `suspend`.
     Valid,
-    /// Enough members are ready to approve payments.
+    /// A quorum of members is ready to approve payments.
     Available,
-    /// All local members are ready, and run with the present settings and policy. For the other resources it sums up
-    /// their conditions.
+    /// All local members are ready, and run with the current settings and policy. For the other two kinds, see
+    /// docs/reference/resources.md#conditions-for-flux-and-other-tools.
     Ready,
-    /// This cluster alone cannot pay.
+    /// This cluster has fewer members than the threshold, so its keys alone cannot spend the funds.
     TrustDistributed,
-    /// No payment is made on the word of an API client alone.
+    /// Every source in the policy requires signed requests.
     ApproversRequired,
-    /// The group's objects in the cluster are as they should be.
+    /// All of the group's Kubernetes objects are up to date.
     Synced,
-    /// New settings reach the pods, or have reached all of them.
+    /// All members have the current settings, or a rolling restart is in progress.
     Progressing,
-    /// Every local member that should run enforces the newest policy.
+    /// Every local member that should be running reports that it enforces the newest policy.
     PolicyProgrammed,
     /// A local member is in quarantine.
     Quarantined,
-    /// A member's volume grows.
+    /// A member's PVC is being expanded.
     StorageResizing,
-    /// All groups that name a GroupPolicy enforce its newest version.
+    /// Of a GroupPolicy: all groups that use the policy enforce its current generation.
     Programmed,
-    /// The rules of a GroupPolicy can be enforced.
+    /// Of a GroupPolicy: the policy is valid.
     Accepted,
-    /// The payment of a PaymentRequest is settled.
+    /// Of a PaymentRequest: the payment is settled or final.
     Paid,
-    /// The deprecated `spec.paused` is set. Only a group that was paused once has this condition.
+    /// The deprecated `spec.paused` is set. Absent if the group was never paused.
     Paused,
-    /// The resource does not get ready until a person does something. Otherwise it lacks this condition.
+    /// Of any kind: the resource will not become ready until a person acts. Absent otherwise.
     Stalled,
-    /// Every local member follows only policies that its owners signed.
+    /// Every local member accepts only policies that the group's owners have signed.
     OwnersRequired,
     /// The last backup of `spec.backup` has succeeded.
     BackupReady,
@@ -205,11 +208,12 @@ pub enum ConditionType {
     RelayerReady,
     /// The forwarder of `spec.forwarder` forwards deposits.
     ForwarderReady,
-    /// All Services of `spec.api.inheritServices` lead to this group.
+    /// All Services of `spec.api.inheritServices` lead to this group. Only a valid group with that field has this
+    /// condition.
     ServicesInherited,
     /// The job of `spec.reserve` can refill the group.
     ReserveReady,
-    /// Every local member has started with wrapped keys. A group has this condition once one member has `vault`.
+    /// Every local member has started with wrapped keys. Absent unless a member has `local.vault`.
     KeysWrapped,
 }
 
@@ -224,138 +228,154 @@ pub enum ConditionStatus {
     Unknown,
 }
 
-/// Why a condition has its status.
+/// Why a condition has its status. The comment of a variant names both, and is a row of the manual.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, AsRefStr, IntoStaticStr)]
 pub enum Reason {
-    /// The specification and the policy have passed all checks.
+    /// `Valid` is True.
     Valid,
-    /// A field of the SignerGroup is wrong. The message names it.
+    /// `Valid`, `ServicesInherited` or a companion's condition is False: a field of the SignerGroup is invalid. For
+    /// example, `spec.reserve` is set and the policy has no `reserve`.
     InvalidSpec,
-    /// A field of the GroupPolicy is wrong, or does not fit the group.
+    /// `Valid`, `PolicyProgrammed` or `Accepted` is False: a field of the GroupPolicy is invalid, or does not fit the
+    /// group. The members keep their last valid policy.
     InvalidPolicy,
-    /// The group's namespace has no GroupPolicy with the name in `policyRef`.
+    /// `Valid` and `PolicyProgrammed` are False, and `ApproversRequired` is Unknown: the GroupPolicy in `policyRef`
+    /// does not exist in this namespace. The members keep their last valid policy.
     PolicyNotFound,
-    /// The group asks for `ecdsa`, which signers do not support yet.
+    /// `Valid` is False: `signatureScheme` is `ecdsa`, which signers do not support.
     NotSupportedYet,
-    /// The group names an image that the operator was not installed with.
+    /// `Valid` is False: the chart's values do not list `spec.image`.
     ImageNotAllowed,
-    /// Another group has the same keys, or a pod of a deleted group still signs with them.
+    /// `Valid` is False: another SignerGroup, or a remaining pod of a deleted one, has the same wallet.
     WalletTaken,
-    /// This version of the operator cannot read the resource, or the policy that it names.
+    /// `Valid`, `Accepted` or `Programmed` is False, or `Paid` is Unknown: this version of the operator cannot parse
+    /// the resource or its GroupPolicy, for example because of an unknown field.
     Unreadable,
-    /// At least a quorum of members can approve payments.
+    /// `Available` is True.
     QuorumReady,
-    /// Fewer members than the quorum can approve payments.
+    /// `Available` is False: too few members are ready.
     BelowQuorum,
-    /// The group cannot pay yet, because ready members wait for the predecessor's coins.
+    /// `Available` is False: the members wait for the predecessor's funds. Or `ServicesInherited` is False: this group
+    /// cannot pay yet, has a successor itself, or does not succeed the group that has the Service.
     AwaitsPredecessor,
-    /// Enough members are ready, but too many of them hold every request, because it may have been paid already.
+    /// `Available` is False: too many members do not know which requests were already paid, and hold every request. See
+    /// docs/runbook.md#the-payment-history-is-lost.
     LacksHistory,
-    /// A guardian has frozen the group. Its members stay ready, and take requests.
+    /// `Available` is False, although the members stay ready and accept requests. See
+    /// docs/runbook.md#a-guardian-has-frozen-the-group.
     Frozen,
-    /// The quorum depends on members in other clusters, and no local signer has reported on them.
+    /// `Available` is Unknown: the quorum depends on remote members, and no local signer has reported their state.
     RemoteMembersUnseen,
-    /// All local members are ready, and run with the present settings.
+    /// `Ready` is True.
     AllMembersReady,
-    /// A local member that should run is not ready.
+    /// `Ready` is False: a local member that should be running is not ready.
     MembersNotReady,
-    /// A member is suspended, but its pod has not stopped yet.
+    /// `Ready` is False: a member is suspended, but its pod still exists.
     Stopping,
-    /// All local members are suspended, and their pods are gone.
+    /// `Ready` is False: all local members are suspended, and their pods are gone. Or a companion's condition is False,
+    /// because the group has `suspend`.
     Suspended,
-    /// Some local members are suspended, and the others are ready.
+    /// `Ready` is False: some local members are suspended and their pods are gone, and the others are ready.
     SomeSuspended,
-    /// Every local member that should run has the present settings.
+    /// `Progressing` is True: all members have the current settings.
     RolledOut,
-    /// New settings are reaching the members, one after another.
+    /// `Progressing` is True: a rolling restart is in progress.
     RollingOut,
-    /// A member with new settings is not ready after the rollout's deadline, so no other member gets them.
+    /// `Progressing` is False: a restarted member has not become ready within `rollout.deadline`, so no other member is
+    /// restarted.
     Stalled,
-    /// The group is invalid, so the operator does not build its objects. Members that run already keep running.
+    /// `Synced` is Unknown, and `Available` may be False: the group is invalid, so the operator does not update its
+    /// objects. Running members keep running.
     NothingDeployed,
-    /// This cluster has fewer members than a payment needs signatures.
+    /// `TrustDistributed` is True.
     LocalMembersBelowThreshold,
-    /// This cluster has enough members to sign a payment, so whoever controls it can pay alone.
+    /// `TrustDistributed` is False: this cluster holds enough keys to spend the funds.
     LocalMembersReachThreshold,
-    /// Every source needs signatures of its approvers or validators.
+    /// `ApproversRequired` is True.
     EverySourceHasApprovers,
-    /// A source has `trustIngress`, so a token of one member's API is enough for a payment.
+    /// `ApproversRequired` is False: a source has `trustIngress`, so an API token is enough to request a payment.
     TrustIngress,
-    /// No member has answered about the PaymentRequest yet.
+    /// `Paid` is Unknown: no member has responded yet.
     Pending,
-    /// A member has taken the request, and its result is still open.
+    /// `Paid` is Unknown: a member has accepted the request, and its outcome is open.
     UnderWay,
-    /// The payment is settled or final.
+    /// `Paid` is True.
     Settled,
-    /// No member took the request. If `Paid` is False, none can ever pay it.
+    /// `Paid` is False or Unknown: no member has accepted the request. If it is False, none can ever pay it.
     Refused,
-    /// The request's id came before with another request, or from another source.
+    /// `Paid` is Unknown: the id was used before, by another request or another source.
     Conflict,
-    /// A void of the request is final, so it can never be paid.
+    /// `Paid` is False: the request is void, so it can never be paid.
     Void,
-    /// Members may enforce another policy than the newest one.
+    /// `Programmed` is False, or `ApproversRequired` is Unknown: members may still enforce an older policy.
     PolicyNotInForce,
-    /// All objects of the group are as they should be.
+    /// `Synced` or `ServicesInherited` is True.
     UpToDate,
-    /// Somebody else has changed an object of the group in a way that an apply does not undo.
+    /// `Synced` or a companion's condition is False: someone has added fields to an object, and the operator cannot
+    /// remove them.
     ForeignFields,
-    /// An object with a name that the group needs belongs to somebody else.
+    /// `Synced` is False: an object with a name that the group needs exists, and does not belong to the group.
     ForeignOwner,
-    /// An object of the group could not be written or deleted. The operator tries again.
+    /// `Synced`, `ServicesInherited` or a companion's condition is False: the operator could not write or delete an
+    /// object, or did not create the Service to be inherited. It will retry.
     ApplyFailed,
-    /// The annotation `igra.dev/reconcile: disabled` keeps the operator from applying changes.
+    /// `Synced` is Unknown: the group has the annotation `igra.dev/reconcile: disabled`.
     ReconcileDisabled,
-    /// All running local members enforce the newest policy.
+    /// `PolicyProgrammed` or `Programmed` is True.
     PolicyInForce,
-    /// A local member still reports an older policy.
+    /// `PolicyProgrammed` is False: a member still reports an older policy.
     PolicyArriving,
-    /// A signer refuses the new policy.
+    /// `PolicyProgrammed` is False: a signer has rejected the new policy.
     PolicyRefused,
-    /// A local member that should run has not reported to the operator.
+    /// `PolicyProgrammed`, `OwnersRequired`, `Quarantined` or `KeysWrapped` is Unknown: the operator has no health
+    /// report from a signer, for example because it cannot reach port 9090.
     NotReported,
-    /// No SignerGroup names the policy.
+    /// `Programmed` is False: no SignerGroup uses the policy.
     NotUsed,
-    /// At least one local member is in quarantine. The message says which.
+    /// `Quarantined` is True.
     MembersQuarantined,
-    /// All local members that should run have reported, and none is in quarantine.
+    /// `Quarantined` is False.
     NoQuarantine,
-    /// A member's volume is still smaller than `storage.size`, and grows.
+    /// `StorageResizing` is True.
     Resizing,
-    /// A member's claim has to grow, and the change could not be written.
+    /// `StorageResizing` is False: a PVC could not be expanded. See docs/guides/change-a-group.md#change-the-storage.
     ResizeRefused,
-    /// A member's claim keeps another class or access mode than the group asks for.
+    /// `StorageResizing` is False: a PVC keeps its old storage class or access mode.
     ClaimDiffers,
-    /// Somebody has deleted a member's claim. Its store is lost when the pod ends.
+    /// `Synced` is False: a member's PVC is being deleted, and its database is lost when the pod ends. See
+    /// docs/runbook.md#a-pvc-was-deleted-by-mistake.
     ClaimDeleted,
-    /// A signer has refused the file with the tokens of its API.
+    /// `Ready` is False: a signer has rejected `tokens.yaml`.
     TokensRefused,
-    /// No member's volume has to grow.
+    /// `StorageResizing` is False: no PVC needs to be expanded.
     SizeReached,
-    /// The rules of the policy can be enforced.
+    /// `Accepted` is True.
     Accepted,
-    /// The policy lets no payment through: it has no source or no destination, or its fee limits are too low.
+    /// `Accepted` is True, but the policy allows no payment: it has no source or no destination, or its fee limits are
+    /// too low. Without a source, `ApproversRequired` is True with this reason too.
     PaysNothing,
-    /// The policy lets the group pay anyone, and no volume limits the total.
+    /// `Accepted` is True, but the policy allows any recipient and does not limit the total amount.
     Unlimited,
-    /// The deprecated `spec.paused` keeps the operator from applying changes.
+    /// `Paused` is True, and `Synced` is Unknown: the deprecated `spec.paused` turns reconciliation off.
     Paused,
-    /// The group was paused once, and `spec.paused` is not set any more.
+    /// `Paused` is False: `spec.paused` has been removed.
     NotPaused,
-    /// The local members cannot say whether the request was or will be paid.
+    /// `Paid` is Unknown: the local members cannot say whether the request was or will be paid.
     NotKnown,
-    /// The key of every local member is pinned to owners.
+    /// `OwnersRequired` is True.
     AllPinned,
-    /// A local member has no owners, so it follows whoever may edit the group or its policy.
+    /// `OwnersRequired` is False: a member's key file names no owners, so the member accepts unsigned policies.
     NotPinned,
-    /// A companion runs with the current settings, and does its work.
+    /// A companion's condition is True: the pod has the current settings and does its work.
     Working,
-    /// A companion's pod is being created or replaced, or has not finished its first work.
+    /// A companion's condition is False: the pod is being created or replaced, or has not finished its first work.
     Starting,
-    /// A companion cannot start, or cannot do its work. The message has the cause.
+    /// A companion's condition is False: the pod cannot start, or cannot do its work.
     Failing,
-    /// Vault has unwrapped the keys of every local member.
+    /// `KeysWrapped` is True.
     AllWrapped,
-    /// A local member has no `vault`, or has started with a key that is not wrapped.
+    /// `KeysWrapped` is False: a local member has no `local.vault`, or a key in its Secret is not wrapped. Run `igra
+    /// keys wrap`.
     NotWrapped,
 }
 

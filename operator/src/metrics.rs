@@ -28,24 +28,27 @@ impl Metrics {
         let count = |name, help| registered(&registry, IntCounter::with_opts(opts(name, help)));
         let counts =
             |name, help, label: &str| registered(&registry, IntCounterVec::new(opts(name, help), &[label]));
-        let leader =
-            IntGauge::with_opts(opts("leader", "1 if this replica is the leader, 0 if it is a standby"));
+        let leader = IntGauge::with_opts(opts(
+            "leader",
+            "1 on the replica that manages the groups, and 0 on a standby.",
+        ));
         let duration = Histogram::with_opts(
-            opts("reconcile_duration_seconds", "Time taken to reconcile one SignerGroup").into(),
+            opts("reconcile_duration_seconds", "Histogram of the time taken to reconcile one SignerGroup.")
+                .into(),
         );
         let metrics = Self {
             leader: registered(&registry, leader),
-            reconciles: count("reconciles_total", "Reconciles of SignerGroups"),
+            reconciles: count("reconciles_total", "Reconciliations of SignerGroups."),
             duration: registered(&registry, duration),
-            errors: counts("errors_total", "Failed reconciles, by class of error", "class"),
-            writes: counts("writes_total", "Kubernetes objects written or deleted, by kind", "kind"),
+            errors: counts("errors_total", "Failed reconciliations, by `class` of error.", "class"),
+            writes: counts("writes_total", "Kubernetes objects written or deleted, by `kind`.", "kind"),
             status_writes: count(
                 "status_writes_total",
-                "Status updates written to SignerGroups, GroupPolicies and PaymentRequests",
+                "Status updates written to SignerGroups, GroupPolicies and PaymentRequests.",
             ),
             watch_errors: counts(
                 "watch_errors_total",
-                "Watches that failed and were restarted, by kind",
+                "Watches that failed and were restarted, by `kind`.",
                 "kind",
             ),
             registry,
@@ -76,20 +79,25 @@ impl Metrics {
         let mut families = self.registry.gather();
         families.extend(by_group(
             "signers_running",
-            "Number of a group's signers that are running in this cluster",
+            "Signers that are running in this cluster, by `namespace` and `group`. Absent if all of them are \
+             suspended.",
             running,
         ));
         families.extend(by_group(
             "group_refused",
-            "1 if the SignerGroup or its GroupPolicy is invalid, otherwise 0",
+            "1 if the operator rejects the SignerGroup or its GroupPolicy, by `namespace` and `group`.",
             refused,
         ));
         families.extend(by_group(
             "group_suspended",
-            "1 if all of a group's members in this cluster are suspended, otherwise 0",
+            "1 if all local members are suspended, by `namespace` and `group`.",
             suspended,
         ));
-        let ready = opts("companion_ready", "1 if a group's companion works, otherwise 0");
+        let ready = opts(
+            "companion_ready",
+            "1 if the companion's condition is True, by `namespace`, `group` and `companion`. Absent while \
+             the group is suspended.",
+        );
         let ready = IntGaugeVec::new(ready, &["namespace", "group", "companion"]).expect(STATIC);
         for (group, role, is_ready) in companions {
             ready

@@ -134,10 +134,14 @@ impl Metrics {
         let registry = Registry::new();
         let r = &registry;
         let build_info =
-            gauges(r, "build_info", "Always 1, with the signer's version as a label.", &["version"]);
+            gauges(r, "build_info", "Always 1. The label `version` is the signer's version.", &["version"]);
         build_info.with_label_values(&[env!("CARGO_PKG_VERSION")]).set(1);
         let metrics = Self {
-            proposals: counter(r, "proposals_total", "Proposals made by this signer."),
+            proposals: counter(
+                r,
+                "proposals_total",
+                "Proposals (unsigned transactions) that this signer made.",
+            ),
             proposals_accepted: counter(
                 r,
                 "proposals_accepted_total",
@@ -146,13 +150,13 @@ impl Metrics {
             proposals_rejected: counters(
                 r,
                 "proposals_rejected_total",
-                "Proposals that this signer refused.",
+                "Proposals that this signer refused, by `reason`.",
                 &["reason"],
             ),
             signatures_created: counter(
                 r,
                 "signatures_created_total",
-                "Partial signatures created by this signer.",
+                "Proposals for which this signer created its partial signatures.",
             ),
             transactions_finalized: counter(
                 r,
@@ -162,38 +166,53 @@ impl Metrics {
             policy_changes: counter(
                 r,
                 "policy_changes_total",
-                "Policy changes applied since the signer started.",
+                "Policy changes that the signer has loaded since it started.",
             ),
-            errors: counters(r, "errors_total", "Errors by kind.", &["kind"]),
-            events: counters(r, "events_total", "Payment requests, by outcome.", &["source", "outcome"]),
+            errors: counters(
+                r,
+                "errors_total",
+                "Errors, by `kind`: `storage`, `gossip`, `api`, `keys`, `config`, `fault` or `audit`. An \
+                 error that made the signer exit is counted after its restart. See \
+                 docs/runbook.md#a-signer-has-many-errors.",
+                &["kind"],
+            ),
+            events: counters(
+                r,
+                "events_total",
+                "Payment requests, by `outcome`: `taken` (new), `same` (a repeat), `replayed` (a known id \
+                 with different content), `denied`, `held`, `invalid` (malformed or wrongly signed) or \
+                 `expired`. The label `source` is always `request`.",
+                &["source", "outcome"],
+            ),
             refusals: counters(
                 r,
                 "refusals_total",
-                "Payment requests that the policy denied or held.",
+                "Payment requests that the policy denied or held, by the API's denial `code`.",
                 &["code"],
             ),
             ignored_messages: counters(
                 r,
                 "ignored_messages_total",
-                "Messages and other inputs that had no effect, by reason.",
+                "Messages and other inputs that had no effect, by `reason`.",
                 &["reason"],
             ),
             alarms: counters(
                 r,
                 "alarms_total",
-                "Alarms raised because an invariant was violated, by kind.",
+                "Alarms, which are failed safety checks, by `kind`.",
                 &["kind"],
             ),
             last_alarm: gauges(
                 r,
                 "last_alarm_timestamp_seconds",
-                "Time of the last alarm of each kind since this signer started.",
+                "When the latest alarm of this `kind` was raised since the signer started.",
                 &["kind"],
             ),
             rate_limited: counters(
                 r,
                 "rate_limited_total",
-                "API requests and member messages that exceeded a rate limit.",
+                "API requests and members' messages that exceeded a rate limit, by `where`: `api` or \
+                 `gossip`.",
                 &["where"],
             ),
             view: gauge(r, "view", "The current view number, which determines the proposer."),
@@ -201,7 +220,7 @@ impl Metrics {
             group: GroupGauges::new(r),
             process: ProcessGauges::new(r),
             pending_requests: gauge(r, "pending_requests", "API requests queued for the signer's main loop."),
-            storage_size_bytes: gauge(r, "storage_size_bytes", "Size of the database, in bytes."),
+            storage_size_bytes: gauge(r, "storage_size_bytes", "The size of the database."),
             audit_unwritten_entries: gauge(
                 r,
                 "audit_unwritten_entries",
@@ -210,17 +229,17 @@ impl Metrics {
             proposal_validation: histogram(
                 r,
                 "proposal_validation_duration_seconds",
-                "Time taken to validate a proposal.",
+                "Histogram of the time taken to validate a proposal.",
             ),
             signature_creation: histogram(
                 r,
                 "signature_creation_duration_seconds",
-                "Time taken to sign all inputs of a proposal.",
+                "Histogram of the time taken to sign all inputs of a proposal.",
             ),
             storage_commit: histogram(
                 r,
                 "storage_commit_duration_seconds",
-                "Time taken to write one batch to the database.",
+                "Histogram of the duration of database writes.",
             ),
             registry,
         };

@@ -77,20 +77,27 @@ pub(super) enum CallOutcome {
 impl ChainMetrics {
     /// Registers everything in `registry`; fails if one of the names is taken there.
     pub fn register(registry: &Registry) -> prometheus::Result<Self> {
-        let counters = Opts::new("igra_rpc_requests_total", "Calls to Kaspa nodes.");
-        let durations =
-            HistogramOpts::new("igra_rpc_request_duration_seconds", "Duration of calls to Kaspa nodes.");
+        let counters = Opts::new(
+            "igra_rpc_requests_total",
+            "Calls to Kaspa nodes, by `method` and `outcome`: `ok`, `refused` (the node returned an error), \
+             `unreachable`, `silent` (timed out) or `rejected` (not sent, because the circuit breaker was \
+             open).",
+        );
+        let durations = HistogramOpts::new(
+            "igra_rpc_request_duration_seconds",
+            "Histogram of the duration of calls to Kaspa nodes, by `method`.",
+        );
         let breakers = Opts::new(
             "igra_breaker_state",
-            "State of the circuit breaker of a connection to a Kaspa node: 0 closed, 1 half-open, 2 open.",
+            "The circuit breaker of a `connection` (`chain`, `coins`, `submissions` or `reserve`) to the \
+             Kaspa node at `endpoint`: 0 closed, 1 half-open, 2 open.",
         );
         let synced = IntGauge::new(
             "igra_node_synced",
             "1 if the Kaspa node responds, is on the right network, has a UTXO index, is synced, receives \
              blocks, and the signer has caught up with it.",
         )?;
-        let blocks =
-            IntGauge::new("igra_node_virtual_daa_score", "DAA score of the Kaspa node's virtual block.")?;
+        let blocks = IntGauge::new("igra_node_virtual_daa_score", "The Kaspa node's DAA score.")?;
         Ok(Self {
             requests: register(registry, IntCounterVec::new(counters, &["method", "outcome"])?)?,
             durations: register(
@@ -103,23 +110,25 @@ impl ChainMetrics {
             last_block: OptionalGauge::register(
                 registry,
                 "igra_node_last_block_timestamp_seconds",
-                "Timestamp of the Kaspa node's latest block.",
+                "The timestamp of the Kaspa node's latest block. Its age shows how far the node is behind.",
             )?,
             clock_error: OptionalGauge::register(
                 registry,
                 "igra_clock_error_seconds",
-                "Absolute difference between this host's clock and the timestamp of the \
-                 chain's latest block.",
+                "The absolute difference between the signer's clock and the timestamp of the latest block. A \
+                 lagging Kaspa node also causes one, so a value above 60 is reported only after it has been \
+                 steady for five minutes. Absent on simnet and devnet.",
             )?,
             utxos: OptionalGauge::register(
                 registry,
                 "igra_node_utxos",
-                "UTXOs of the group and its predecessor at the last read.",
+                "The UTXOs of the group and its predecessor at the last read. Above the limit, the value is \
+                 the limit plus one.",
             )?,
             utxos_limit: OptionalGauge::register(
                 registry,
                 "igra_node_utxos_limit",
-                "Maximum number of UTXOs that fit into the signer's memory.",
+                "The maximum number of UTXOs that fit into the signer's memory.",
             )?,
         })
     }

@@ -52,11 +52,13 @@ impl GossipMetrics {
     pub fn register(signer: &Metrics) -> prometheus::Result<Self> {
         let received = Opts::new(
             "igra_gossip_received_total",
-            "Messages received from other members, by delivery path.",
+            "Messages received from other members, by `path`: `gossip` or `stream`.",
         );
         let dropped = Opts::new(
             "igra_gossip_dropped_total",
-            "Messages, datagrams and connections that were dropped, by reason.",
+            "Messages and datagrams dropped on the gossip port, by `reason`. `stranger` counts refused \
+             connections from non-members. `foreign_datagram` counts invalid datagrams and failed \
+             handshakes, and a few datagrams whenever a member's connection opens or closes.",
         );
         let received = register(signer.registry(), IntCounterVec::new(received, &["path"])?)?;
         let dropped = register(signer.registry(), IntCounterVec::new(dropped, &["reason"])?)?;

@@ -57,89 +57,115 @@ impl GroupGauges {
         let of_member = |name: &str, help: &str| gauges(r, name, help, &["member"]);
         let since = |name: &str, help: &str| OptionalGauge::new(r, name, help);
         Self {
-            peers_connected: plain("peers_connected", "Other members that can be reached."),
-            peers_needed: plain("peers_needed", "Other members that a payment needs."),
-            members_able: plain("members_able", "Members that can approve payments, this one included."),
-            members_needed: plain("members_needed", "The quorum: members that a payment needs."),
-            connected: of_member("member_connected", "1 if the member can be reached."),
+            peers_connected: plain("peers_connected", "Other members that this signer can reach."),
+            peers_needed: plain("peers_needed", "Other members that a payment needs: the quorum minus one."),
+            members_able: plain(
+                "members_able",
+                "Members, including this one, that report no problem and could sign a payment. Updated \
+                 without delay.",
+            ),
+            members_needed: plain(
+                "members_needed",
+                "The quorum. The group cannot pay while `igra_members_able` is lower.",
+            ),
+            connected: of_member(
+                "member_connected",
+                "1 if this signer can reach the `member`, or is that member.",
+            ),
             last_approval: of_member(
                 "member_last_approval_timestamp_seconds",
-                "Time of the member's last approval, or of this signer's start if none has arrived since.",
+                "When the `member` last approved a transaction, or when this signer started if that is \
+                 later.",
             ),
             equivocations: of_member(
                 "member_equivocations",
-                "Proofs that the member contradicted itself by approving two proposals under \
-                 one approval number.",
+                "Proofs that the `member` approved two different transactions under one sequence number. \
+                 They survive a restart. See docs/runbook.md#a-member-contradicts-itself.",
             ),
             last_equivocation: of_member(
                 "member_last_equivocation_timestamp_seconds",
-                "Time of the latest proof that the member contradicted itself.",
+                "When the latest proof of an equivocation by the `member` arrived.",
             ),
             differs: gauges(
                 r,
                 "member_differs",
-                "1 if the member's policy or configuration differs from this signer's.",
+                "1 if the `member` differs from this signer `in` its `policy` or its group `config`.",
                 &["member", "in"],
             ),
             halted: plain("halted", "1 while the signer is halted."),
-            halted_since: since("igra_halted_since_timestamp_seconds", "When the signer was halted."),
-            quarantined: plain("quarantined", "1 while the signer is quarantined."),
+            halted_since: since("igra_halted_since_timestamp_seconds", "When the halt began."),
+            quarantined: plain("quarantined", "1 while the signer is in quarantine."),
             quarantined_since: since(
                 "igra_quarantined_since_timestamp_seconds",
-                "When the signer was quarantined.",
+                "When the quarantine began.",
             ),
             policy: gauges(
                 r,
                 "policy_info",
-                "Always 1, with the digest of the policy in force as a label.",
+                "Always 1. The label `digest` is the hash of the newest policy that the signer has loaded.",
                 &["digest"],
             ),
-            pinned: plain("pinned", "1 if the signer's key is pinned to owners."),
+            pinned: plain("pinned", "1 if the member's key file names owners."),
             awaits_policy: plain(
                 "awaits_policy",
-                "1 while the owners' policy is unconfirmed at this signer, or unreadable.",
+                "1 while the signer waits for an administrator to confirm the owners' policy, or cannot read \
+                 that policy.",
             ),
             delayed_until: since(
                 "igra_policy_delayed_until_timestamp_seconds",
                 "When the timelock of the owners' latest policy ends.",
             ),
-            stops: gauges(r, "stops", "Guardians' vetoes and freezes that are in force.", &["kind"]),
+            stops: gauges(
+                r,
+                "stops",
+                "Guardians' freezes and vetoes that are in force, by `kind`: `freeze`, or `refusal` for a \
+                 veto.",
+                &["kind"],
+            ),
             awaited: gauges(
                 r,
                 "payments_awaiting",
-                "Held payments that are waiting for an approval that this approver can give.",
+                "Held payments that wait for an approval that this `approver` can give.",
                 &["approver"],
             ),
             awaited_approvals: gauges(
                 r,
                 "awaited_approval_info",
-                "Always 1, for each of the newest held payments that this approver can approve.",
+                "Always 1. The label `event` is the event key of a held payment that this `approver` can \
+                 approve. Each approver has a series for the newest 20, out of at most 1000 held payments.",
                 &["approver", "event"],
             ),
-            active_sessions: plain("active_sessions", "Open payment requests."),
-            open_events: gauges(r, "open_events", "Open payment requests, by state.", &["state"]),
+            active_sessions: plain("active_sessions", "All open payment requests."),
+            open_events: gauges(
+                r,
+                "open_events",
+                "Payment requests that are neither final nor closed as denied or expired, by `state`.",
+                &["state"],
+            ),
             oldest_event: gauges(
                 r,
                 "oldest_open_event_timestamp_seconds",
-                "When the oldest open payment request in each state was first seen.",
+                "When the signer first saw the oldest open payment request in this `state`.",
                 &["state"],
             ),
-            wallet_sompi: plain("wallet_sompi", "The group's balance, in sompi."),
-            wallet_utxos: plain("wallet_utxos", "Number of the group's UTXOs."),
+            wallet_sompi: plain("wallet_sompi", "The group's balance."),
+            wallet_utxos: plain("wallet_utxos", "The number of the group's UTXOs."),
             volume_used: gauges(
                 r,
                 "volume_used_sompi",
-                "Used amount of a spending limit, in sompi.",
+                "The used amount of the spending limit `rule`: pending payments that this member has \
+                 approved, plus payments within the limit's window. For a limit on each source or recipient, \
+                 it is the highest amount.",
                 &["rule"],
             ),
             volume_limit: gauges(
                 r,
                 "volume_limit_sompi",
-                "Total amount of a spending limit, in sompi.",
+                "The total amount of the spending limit `rule`.",
                 &["rule"],
             ),
-            stopped: plain("stopped", "Deprecated: use igra_halted."),
-            held_events: plain("held_events", "Deprecated: use igra_open_events with the state held."),
+            stopped: plain("stopped", "Deprecated: use `igra_halted`."),
+            held_events: plain("held_events", "Deprecated: use `igra_open_events` with the state `held`."),
         }
     }
 

@@ -46,12 +46,13 @@ impl Phases {
             finalization: long_histogram(
                 registry,
                 "finalization_duration_seconds",
-                "Time from this signer's receipt of a payment request until it is final.",
+                "Histogram of the time from a payment request's arrival at this signer until it is final.",
             ),
             submission: histogram(
                 registry,
                 "submission_duration_seconds",
-                "Time from a transaction's last signature to the Kaspa node's response to its submission.",
+                "Histogram of the time from a transaction's last signature to the Kaspa node's response to \
+                 its submission.",
             ),
             taken: BTreeMap::new(),
             transactions: BTreeMap::new(),

@@ -44,32 +44,41 @@ impl ProcessGauges {
             certificate_end: OptionalGauge::new(
                 r,
                 "igra_certificate_end_timestamp_seconds",
-                "When the API's TLS certificate expires.",
+                "When the API's TLS certificate expires. Absent without TLS.",
             ),
             vault_failing: OptionalGauge::new(
                 r,
                 "igra_vault_failing",
-                "1 while Vault fails the signer's test of its login.",
+                "1 while Vault fails the signer's test of its login. Absent without wrapped keys.",
             ),
             memory_used: gauge(r, "memory_used_bytes", "Memory in use that the kernel cannot reclaim."),
-            memory_limit: OptionalGauge::new(r, "igra_memory_limit_bytes", "The container's memory limit."),
-            disk_free: gauge(r, "disk_free_bytes", "Free space on the data volume."),
-            disk_size: gauge(r, "disk_size_bytes", "Size of the data volume."),
+            memory_limit: OptionalGauge::new(
+                r,
+                "igra_memory_limit_bytes",
+                "The container's memory limit. Absent if there is none.",
+            ),
+            disk_free: gauge(r, "disk_free_bytes", "Free space on the volume that holds `dataDir`."),
+            disk_size: gauge(r, "disk_size_bytes", "The size of the volume that holds `dataDir`."),
             last_backup: gauge(
                 r,
                 "last_backup_timestamp_seconds",
                 "When `igra backup` last saved the group, or 0 if no backup was reported to this member.",
             ),
-            feed_through: gauge(r, "feed_through_timestamp_seconds", "The time that the feed has reached."),
+            feed_through: gauge(
+                r,
+                "feed_through_timestamp_seconds",
+                "The time that the feed has reached, or 0 before it has started.",
+            ),
             feed_gaps: gauge(
                 r,
                 "feed_gaps",
-                "Number of gaps in the feed: periods that this member cannot account for.",
+                "The number of periods that are missing from this member's feed.",
             ),
             file_refused: gauges(
                 r,
                 "file_refused",
-                "1 while the signer rejects the file on disk, so that the file is not in force.",
+                "1 while the signer rejects the current version of this `file`: `policy`, `tokens`, `config` \
+                 or `certificate`.",
                 &["file"],
             ),
         };

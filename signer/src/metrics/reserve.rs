@@ -14,15 +14,29 @@ type FundsValue = fn(ReserveFunds) -> Option<u64>;
 /// The name, the help and the value of each gauge that comes from a read of the UTXOs.
 const FUNDS: [(&str, &str, FundsValue); 6] = [
     ("igra_reserve_balance_sompi", "The balance of the reserve address.", |it| Some(it.balance_sompi.0.0)),
-    ("igra_reserve_available_sompi", "What refills can bring now.", |it| Some(it.available_sompi.0.0)),
-    ("igra_reserve_cold_balance_sompi", "The balance of the cold address.", |it| {
-        Some(it.cold_balance_sompi.0.0)
-    }),
-    ("igra_reserve_next_refill_timestamp_seconds", "When a refill is possible.", |it| {
-        Some(it.next_refill?.0)
-    }),
-    ("igra_reserve_recovery_timestamp_seconds", "When a recovery is possible.", |it| Some(it.recovery_at?.0)),
-    ("igra_reserve_read_timestamp_seconds", "When the UTXOs were last read.", |it| Some(it.read_at.0)),
+    ("igra_reserve_available_sompi", "How much refills can bring now.", |it| Some(it.available_sompi.0.0)),
+    (
+        "igra_reserve_cold_balance_sompi",
+        "The balance of the cold address. Anyone can send small amounts there.",
+        |it| Some(it.cold_balance_sompi.0.0),
+    ),
+    (
+        "igra_reserve_next_refill_timestamp_seconds",
+        "When the next refill is possible. Absent if the reserve holds too little.",
+        |it| Some(it.next_refill?.0),
+    ),
+    (
+        "igra_reserve_recovery_timestamp_seconds",
+        "When the recovery threshold of owners can first spend a cold UTXO of at least 1 KAS. Absent if it \
+         never can.",
+        |it| Some(it.recovery_at?.0),
+    ),
+    (
+        "igra_reserve_read_timestamp_seconds",
+        "When the signer last read the reserve's UTXOs. The values that depend on them are absent before the \
+         first read.",
+        |it| Some(it.read_at.0),
+    ),
 ];
 
 pub(crate) struct ReserveGauges {
@@ -39,22 +53,28 @@ impl ReserveGauges {
         let optional = |name, help| OptionalGauge::new(registry, name, help);
         Self {
             funds: FUNDS.map(|(name, help, value)| (optional(name, help), value)),
-            stale: optional("igra_reserve_stale", "1 while the reserve's balances are not current."),
-            shortfall: optional("igra_reserve_shortfall_sompi", "What waiting payments need from refills."),
+            stale: optional(
+                "igra_reserve_stale",
+                "1 while the reserve's balances are not current. The health check `reserve` says why.",
+            ),
+            shortfall: optional(
+                "igra_reserve_shortfall_sompi",
+                "How much the group lacks for the waiting payments that refills can cover.",
+            ),
             uncovered: optional(
                 "igra_reserve_uncovered_payments",
-                "Payments that refills cannot cover in time.",
+                "Waiting payments that refills cannot cover before their deadline.",
             ),
             marks: gauges(
                 registry,
                 "reserve_mark_sompi",
-                "The policy's marks for the group's balance.",
+                "The policy's `mark` for the group's balance: `low`, `target` or `high`.",
                 &["mark"],
             ),
             spends: gauges(
                 registry,
                 "reserve_last_spend_timestamp_seconds",
-                "The last spend from the reserve that this process saw, or 0.",
+                "The time of the last spend of this `kind` that the signer has seen since it started, or 0.",
                 &["kind"],
             ),
         }

@@ -34,12 +34,12 @@ async fn repeat(interval: Duration, listen: Option<SocketAddr>, job: &Job) -> Re
     let registry = Registry::new();
     let failed = register_int_counter_with_registry!(
         "igra_backup_failures_total",
-        "Backups that have failed.",
+        "Backups that failed, including retries.",
         registry
     )?;
     let succeeded = register_int_gauge_with_registry!(
         "igra_backup_success_timestamp_seconds",
-        "When this process last completed a backup, or 0.",
+        "When this process last saved a backup, or 0.",
         registry
     )?;
     let failure = health::serve(listen, registry, "the first backup is running").await?;

@@ -68,21 +68,36 @@ impl Admin {
         let gauge = |name, help| register_int_gauge_with_registry!(opts(name, help), registry);
         let gauges =
             |name, help, label| register_int_gauge_vec_with_registry!(opts(name, help), &[label], registry);
-        gauge("accounts", "The value of --accounts.")?.set(accounts.into());
+        gauge("accounts", "The value of `--accounts`.")?.set(accounts.into());
         gauge("watched_accounts", "The accounts that are forwarded, including the margin.")?
             .set(watched.into());
-        let submissions =
-            opts("submissions_total", "Submitted forwards, including repeated ones, by result.");
-        let trouble = opts("trouble", "1 while the forwarder has a problem of this kind.");
+        let submissions = opts(
+            "submissions_total",
+            "Submitted forwards, including repeated ones, by `result`: `known` (the Kaspa node has accepted \
+             the forward, or already had it), `conflict` (its mempool has another spend of the UTXO), \
+             `spent` (its chain has one) or `rejected`.",
+        );
+        let trouble = opts(
+            "trouble",
+            "1 while the forwarder has a problem of this `kind`. It is paused because of its Kaspa node \
+             (`node`), the members' feeds (`members`) or their memory (`capacity`). Or the Kaspa node \
+             rejects forwards (`rejected`).",
+        );
         Ok(Self {
             troubles: Troubles::serve(listen, &registry, trouble).await?,
             scan: None,
-            utxos: gauges("utxos", "UTXOs at deposit addresses, by what they wait for.", "state")?,
+            utxos: gauges(
+                "utxos",
+                "UTXOs at deposit addresses, by `state`: `confirming`, `immature`, `ready` or \
+                 `below_minimum`.",
+                "state",
+            )?,
             submissions: register_int_counter_vec_with_registry!(submissions, &["result"], registry)?,
             small: gauge("below_minimum_sompi", "The sum of the UTXOs that are too small to forward.")?,
             oldest: gauge(
                 "oldest_waiting_seconds",
-                "For how long the oldest ready UTXO has been ready, or 0.",
+                "For how long the oldest `ready` UTXO has been deep enough, at ten blocks per second, or 0 \
+                 if there is none. A restart does not reset it.",
             )?,
             highest: gauge(
                 "highest_account",
@@ -90,7 +105,7 @@ impl Admin {
             )?,
             pages_left: gauge(
                 "scan_pages_left",
-                "Pages of addresses that the current scan has not read yet.",
+                "Pages of 1000 addresses that the current scan has not read yet.",
             )?,
             scanned: gauge("scan_timestamp_seconds", "When the last scan of all addresses ended, or 0.")?,
         })

@@ -72,9 +72,17 @@ impl Admin {
     pub async fn start(listen: Option<SocketAddr>) -> Result<Self> {
         let opts = |name: &str, help: &str| Opts::new(format!("igra_refill_{name}"), help);
         let registry = Registry::new();
-        let trouble = opts("trouble", "1 while the refill job has a problem of this kind.");
+        let trouble = opts(
+            "trouble",
+            "1 while the job has a problem of this `kind`. It is paused because of its Kaspa node (`node`), \
+             too few agreeing members (`members`), a policy without its key (`policy`), or a halt, freeze or \
+             move (`stopped`). Or a refill (`refill`) or the return of a surplus (`surplus`) fails.",
+        );
         let shortfall = opts("shortfall_sompi", "The amount of the refill that the group needs, or 0.");
-        let transfers = opts("transfers_total", "Submitted refills and surplus requests.");
+        let transfers = opts(
+            "transfers_total",
+            "Submitted refills and surplus requests, by `direction`: `from_reserve` or `to_reserve`.",
+        );
         let transfers = register_int_counter_vec_with_registry!(transfers, &["direction"], registry)?;
         Ok(Self {
             troubles: Troubles::serve(listen, &registry, trouble).await?,

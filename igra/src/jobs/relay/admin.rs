@@ -97,23 +97,29 @@ impl Admin {
         let gauge = |name, help| register_int_gauge_with_registry!(opts(name, help), registry);
         let gauges =
             |name, help, label| register_int_gauge_vec_with_registry!(opts(name, help), &[label], registry);
-        let ended = opts("ended_total", "Messages that the relayer has finished processing, by result.");
+        let ended = opts("ended_total", "Messages that the relayer has finished processing, by `result`.");
         Ok(Self {
             failure: health::serve(listen, registry.clone(), "the origin chain has not been read yet")
                 .await?,
             troubles: BTreeMap::new(),
-            trouble: gauges("trouble", "1 while the relayer has a problem of this kind.", "kind")?,
-            messages: gauges("messages", "Messages that are not final, by what they wait for.", "state")?,
+            trouble: gauges("trouble", "1 while the relayer has a problem of this `kind`.", "kind")?,
+            messages: gauges(
+                "messages",
+                "Messages that are not final, by `state`: `new` (not tried yet), `origin`, `confirmation`, \
+                 `validators`, `payment`, `finality` (the payment is settled) or `unpayable`. See \
+                 docs/runbook.md#a-bridge-message-is-not-paid.",
+                "state",
+            )?,
             ended: register_int_counter_vec_with_registry!(ended, &["result"], registry)?,
-            behind: gauge("blocks_behind", "Blocks that are deep enough and not read yet.")?,
+            behind: gauge("blocks_behind", "Confirmed blocks that the relayer has not read yet.")?,
             oldest: gauge(
                 "oldest_timestamp_seconds",
-                "When the relayer found the oldest payable message that is not settled, or 0.",
+                "When the relayer found the oldest payable message whose payment is not settled, or 0.",
             )?,
             head: gauge(
                 "head_timestamp_seconds",
-                "The timestamp of the origin chain's newest block when a block last reached the required \
-                 depth, or 0.",
+                "The timestamp of the origin chain's newest block, sampled whenever a further block is \
+                 confirmed, or 0 before that. It stops advancing when the chain or its finality stalls.",
             )?,
         })
     }
