@@ -148,7 +148,7 @@ async fn a_cronjob_backs_up_and_is_removed(shell: &Shell<'_>) -> Result<()> {
         .await?;
     let schedule = shell.run("kubectl get cronjob till-backup -n till -o json").await?;
     ensure!(schedule.contains("@hourly") && !schedule.contains("mistyped"), "{schedule}");
-    let section = runbook::section(shell.stage, GUIDE, "### Replace a backup CronJob")?;
+    let section = runbook::section(shell.stage, "reference/releases.md", "### Replace a backup CronJob")?;
     let remove = String::from_iter(blocks(&section, "sh")).replace("treasury", GROUP);
     shell.run(&format!("{remove}kubectl delete secret till-s3 -n till")).await.map(drop)
 }

@@ -1,4 +1,4 @@
-//! Runs the commands in `docs/guides/halt-and-cancel.md` and `docs/runbook.md` exactly as they are written there.
+//! Runs the commands in `docs/guides/run-signers-by-hand.md` and `docs/runbook.md` exactly as they are written there.
 
 use std::{env, ffi::OsString, fs};
 
@@ -134,7 +134,7 @@ pub(crate) fn inspection(stage: &Stage) -> Result<String> {
 
 /// The commands in the section "Run admin commands in a pod", for the source that this group has.
 fn commands(stage: &Stage) -> Result<Vec<String>> {
-    let section = section(stage, "guides/halt-and-cancel.md", "## Run admin commands in a pod")?;
+    let section = section(stage, "guides/run-signers-by-hand.md", "## Run admin commands in a pod")?;
     let lines = section.lines().filter(|line| line.starts_with("kubectl exec "));
     Ok(lines.map(|line| line.replace("--source desk", "--source treasury-api")).collect())
 }

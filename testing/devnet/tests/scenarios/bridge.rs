@@ -1,4 +1,4 @@
-//! Tests a bridge from its origin to the coins, with relays that run by the words of `docs/guides/run-a-bridge.md`.
+//! Tests a bridge from its origin to the coins, with relays that run by the words of `docs/guides/run-signers-by-hand.md`.
 
 mod liar;
 mod origin;
@@ -23,7 +23,7 @@ use tokio::process::Child;
 use self::origin::{DOMAIN, Origin, RECIPIENT};
 use crate::world::{FUNDS, Plan, World, commands};
 
-const GUIDE: &str = include_str!("../../../../docs/guides/run-a-bridge.md");
+const GUIDE: &str = include_str!("../../../../docs/guides/run-signers-by-hand.md");
 /// The least depth of a relayer with `--allowed-by`. It is beyond the origin's finalized block.
 const ALLOWED_DEPTH: u64 = 80;
 const DEPTH: u64 = 10;
@@ -78,7 +78,7 @@ async fn each_message_that_stays_is_paid_once_and_none_that_was_undone() {
         relay.await_metric(&world, r#"igra_relay_messages{state="unpayable"} 1"#).await;
     }
     assert_eq!(await_coins(&world, |_| true).await, stay);
-    let list = commands(GUIDE, "4. List the pending messages").replace("relay.json", "first.json");
+    let list = commands(GUIDE, "List the pending messages").replace("relay.json", "first.json");
     let listed = world.shell(&list).await;
     assert!(listed.contains(&format!("{mistyped} cannot be paid")), "{listed}");
     world.stop().await;
@@ -248,7 +248,7 @@ impl Relay {
     ) -> Self {
         let (metrics, url) = (free_port().unwrap(), &origin.url);
         let depth = depth.map(|blocks| format!("--depth {blocks}")).unwrap_or_default();
-        let words = commands(GUIDE, "3. Start a relayer").replace(
+        let words = commands(GUIDE, "Start a relayer").replace(
             "igra relay",
             &format!("exec igra relay --poll 300ms --calls-per-second 50 {depth} {flags}"),
         );

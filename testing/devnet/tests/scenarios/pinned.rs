@@ -14,6 +14,7 @@ use serde_json::{Value, json};
 use crate::world::{AMOUNT, FUNDS, Plan, World, commands};
 
 const GUIDE: &str = include_str!("../../../../docs/guides/require-signed-policies.md");
+const BY_HAND: &str = include_str!("../../../../docs/guides/run-signers-by-hand.md");
 const TOO_MUCH: Sompi = Sompi(4 * AMOUNT.0);
 const EVERYBODY: [usize; 3] = [0, 1, 2];
 
@@ -294,7 +295,7 @@ async fn answer_to(world: &World, id: &str, amount: Sompi) -> Value {
 /// Runs the commands of a section for this member. Nobody is there to be asked.
 pub async fn follow(world: &World, section: &str, member: usize) {
     let commands =
-        commands(GUIDE, section).replace("alpha/", &format!("{}/", world.fleet.signers[member].name));
+        commands(BY_HAND, section).replace("alpha/", &format!("{}/", world.fleet.signers[member].name));
     let hashes = match path(world, SIGNED_POLICY_FILE).exists() {
         true => format!("HASH={} OWNERS={}\n", hash(world), signed(world).binding().owners),
         false => String::new(),

@@ -10,7 +10,10 @@ use serde_json::{Value, json};
 
 use crate::world::{Plan, World, commands};
 
-const GUIDE: &str = include_str!("../../../../../docs/guides/keep-a-reserve.md");
+const GUIDE: &str = concat!(
+    include_str!("../../../../../docs/guides/keep-a-reserve.md"),
+    include_str!("../../../../../docs/reference/reserve.md")
+);
 const NEW: &str = "Create the descriptor";
 const LOCK: &str = "Lock the reserve";
 const REFILL: &str = "Refill by hand";
