@@ -1,7 +1,10 @@
 //! `igra init`: makes a group, from an empty namespace to signers that are ready.
 
+mod checks;
 mod companions;
+mod create;
 mod directory;
+mod existing;
 mod finish;
 mod manifests;
 mod objects;
@@ -13,24 +16,18 @@ use std::path::PathBuf;
 
 use anyhow::{Context, Result, ensure};
 use clap::{ArgGroup, Args};
-use igra_config::{Owners, TokenHash};
-use igra_crds::{
-    GroupPolicy, SignerGroup, TOKENS_FILE,
-    convert::{group_of, rules_as_signed},
-};
-use igra_group::{Depths, Group, Member, MemberKey, Network, Quorum, SignatureScheme, Threshold};
-use igra_keys::{Backup, Entry};
-use k8s_openapi::api::core::v1::Secret;
-use kube::{Api, Resource, ResourceExt, api::PostParams};
-use serde::{Serialize, de::DeserializeOwned};
-use serde_json::json;
+use igra_config::Owners;
+use igra_group::{Depths, Group, Member, MemberKey, Network, SignatureScheme};
+use kube::ResourceExt;
 
-use self::{directory::DirectoryFlags, predecessor::Predecessor};
+use self::{
+    checks::size_warning, create::create_as_applied, directory::DirectoryFlags, predecessor::Predecessor,
+};
 use crate::{
-    cluster::{Cluster, ClusterFlags, GroupName, apply, as_applied},
+    cluster::{ClusterFlags, GroupName},
     keys::{
-        Credentials, Joined, KeyPlaces, KeysAre, Passphrase, Tokens, Wrapping, card::person, certificate,
-        entries, member,
+        Credentials, Joined, KeyPlaces, KeysAre, Passphrase, Wrapping, card::person, certificate, entries,
+        member,
     },
     terminal::{Output, Progress},
 };
@@ -190,55 +187,11 @@ impl Init {
             true => None,
             false => Some(entries::from_files(&self.entry, &places).await?),
         };
-        let has_hidden_secrets = joined.iter().flatten().any(|member| member.keys == KeysAre::Hidden);
         if let Some(group) = cluster.groups().get_opt(&self.name).await? {
-            self.compare(&group)?;
-            progress.done(format!("the group {} already exists and was not changed", self.name));
-            if self.directory.dir.is_none() {
-                self.warn_of_other_settings(&group, &progress)?;
-            }
-            let wallet = joined.as_ref().map(|members| self.wallet(members)).transpose()?;
-            // Each person who ran `igra join` has a backup of their own, which still lacks the other public keys.
-            if let Some((members, wallet)) = joined.as_ref().zip(wallet.as_ref()) {
-                let is_same = group_of(&group.spec)
-                    .is_some_and(|found| found.wallet().address() == wallet.wallet().address());
-                ensure!(
-                    is_same,
-                    "the keys of the group {} differ from these member entries: do not send funds to its address",
-                    self.name
-                );
-                entries::complete_backups(members, wallet, &places, &progress)?;
-            }
-            if let Some(wallet) = wallet.as_ref().filter(|_| has_hidden_secrets) {
-                for own in joined.iter().flatten().filter(|member| member.keys == KeysAre::Here) {
-                    let name = &own.entry.name;
-                    let is_complete =
-                        Backup::read(&places.backup(name)).is_ok_and(|backup| backup.wallet.is_some());
-                    ensure!(
-                        is_complete,
-                        "the key backup of {name} is missing or incomplete: specify its directory with --backup"
-                    );
-                }
-                self.tell_key_holder(wallet, &cluster.namespace);
-                return Ok(());
-            }
-            let has_demands =
-                owners.is_some() || self.wrapping.vault.is_some() || self.wrapping.without_vault;
-            for member in group.spec.members.iter().filter(|member| member.local.is_some() && has_demands) {
-                if let Some(found) =
-                    member::find(&cluster, &member::secret_name(&self.name, &member.name)).await?
-                {
-                    places.check_pin(&member.name, found.owners)?;
-                    found.check_wrapping(&self.wrapping, places.names(&member.name))?;
-                }
-            }
-            if let Some(dir) = &self.directory.dir {
-                return self.tell_is_applied(dir, &group);
-            }
-            return self.finish(&cluster, &progress, wallet.as_ref(), false).await;
+            return self.continue_with(&group, joined.as_deref(), &places, &progress).await;
         }
         ensure!(
-            !has_hidden_secrets,
+            joined.iter().flatten().all(|member| member.keys != KeysAre::Hidden),
             "you lack permission to read the Secrets of all members, so you cannot create the group: run \
              this command again after a person with the Role igra-founder has run it"
         );
@@ -303,161 +256,12 @@ impl Init {
         self.finish(&cluster, &progress, Some(&wallet), true).await
     }
 
-    /// Makes the tokens. They outlive a group, so those of an earlier one may be there.
-    async fn give_access(&self, cluster: &Cluster, access: &Credentials, progress: &Progress) -> Result<()> {
-        access.make(self.network(), &[])?;
-        access.keep_name(&self.approver_name())?;
-        let (name, namespace) = (self.tokens_name(), &cluster.namespace);
-        let secrets = cluster.api::<Secret>();
-        let first = Tokens::first(&name, self.approver_name(), access, &[])?;
-        if !create(&secrets, &first, &PostParams::default()).await? {
-            let found = secrets.get(&name).await?;
-            let file = found.data.and_then(|mut files| files.remove(TOKENS_FILE)).unwrap_or_default();
-            let own = TokenHash::of(access.halt_token()?.as_bytes()).to_string();
-            ensure!(
-                String::from_utf8_lossy(&file.0).contains(&own),
-                "the Secret {name} already exists and does not contain your tokens. If it is left over from \
-                 an earlier group, delete it: kubectl delete secret {name} -n {namespace}"
-            );
-        }
-        progress.done(format!("API tokens; yours are in {}", access.folder.display()));
-        Ok(())
-    }
-
-    /// A policy outlives a group too.
-    async fn give_policy(&self, cluster: &Cluster, policy: &GroupPolicy, progress: &Progress) -> Result<()> {
-        let is_new = create_as_applied(&cluster.policies(), policy).await?;
-        let namespace = &cluster.namespace;
-        if policy.spec.signed.is_some() {
-            let found = cluster.policies().get(&self.name).await?.spec;
-            ensure!(
-                found.signed == policy.spec.signed && rules_as_signed(&found).is_ok(),
-                "a different GroupPolicy {0} already exists. If it is left over from an earlier group, \
-                 delete it: kubectl delete grouppolicy {0} -n {namespace}",
-                self.name
-            );
-            progress.done("policy, signed by the owners");
-        } else if let Some(old) = self.succeeds.as_ref().filter(|_| is_new) {
-            progress.done(format!("policy, copied from {old}"));
-        } else if is_new {
-            progress.done(format!(
-                "policy: no recipient is allowed yet; at most {FIRST_MAX_KAS} KAS per payment and \
-                 {FIRST_DAY_KAS} KAS per day"
-            ));
-        } else {
-            progress.warn(format!(
-                "the group uses a GroupPolicy that already existed. Review it before you send funds: \
-                 kubectl get grouppolicy {} -n {namespace} -o yaml",
-                self.name
-            ));
-        }
-        Ok(())
-    }
-
     fn network(&self) -> Network {
         self.network.expect("the arguments or the predecessor name it")
     }
 
     fn count(&self) -> usize {
         self.members.len().max(self.entry.len())
-    }
-
-    /// Finds mistakes before anything is made.
-    fn check(&self) -> Result<()> {
-        let count = self.count();
-        ensure!(
-            (1..=count).contains(&usize::from(self.threshold)),
-            "--threshold {} is out of range: it must be between 1 and the number of members, {count}",
-            self.threshold
-        );
-        for (at, name) in self.members.iter().enumerate() {
-            ensure!(!self.members[..at].contains(name), "--members lists {name} twice");
-        }
-        Ok(())
-    }
-
-    /// Wrapped keys need `local.vault` to start, and a successor must not drop Vault because a flag was forgotten.
-    async fn check_wrapping(&self, cluster: &Cluster, joined: &[Joined]) -> Result<()> {
-        if let Some(old) = &self.old {
-            let uses_vault =
-                old.group.spec.members.iter().flat_map(|it| &it.local).any(|it| it.vault.is_some());
-            self.wrapping.check_is_decided(&old.group.name_any(), uses_vault)?;
-        }
-        let here = joined.iter().filter(|it| it.keys == KeysAre::Here).map(|it| &it.entry.name);
-        let local = Vec::from_iter(here.chain(&self.members));
-        for name in &local {
-            let found = member::find(cluster, &member::secret_name(&self.name, name)).await?;
-            self.wrapping.check_is_decided(name, found.is_some_and(|found| found.vault.is_some()))?;
-        }
-        self.wrapping.check_serves(local.len())
-    }
-
-    /// Asks the API server whether it would take such a group, before keys are made for it.
-    async fn rehearse(&self, cluster: &Cluster) -> Result<()> {
-        let stand_in = |(at, name): (usize, &String)| {
-            let key = format!("{at:064x}");
-            let entry = Entry {
-                name: name.clone(),
-                network: self.network(),
-                public_key: key.clone(),
-                transport_id: key,
-                addresses: Vec::new(),
-                kaspawallet: None,
-            };
-            Joined { entry, keys: KeysAre::Here }
-        };
-        self.dry_run(cluster, &self.members.iter().enumerate().map(stand_in).collect::<Vec<_>>())
-            .await
-            .context("no keys were created")
-    }
-
-    async fn dry_run(&self, cluster: &Cluster, members: &[Joined]) -> Result<()> {
-        let trial = PostParams { dry_run: true, ..PostParams::default() };
-        let accepted = cluster.groups().create(&trial, &self.group(members)?).await?;
-        ensure!(
-            self.wrapping.vault.is_none()
-                || accepted.spec.members.iter().flat_map(|it| &it.local).all(|it| it.vault.is_some()),
-            "the cluster's SignerGroup CRD has no `local.vault`: upgrade the operator first"
-        );
-        Ok(())
-    }
-
-    /// Fails if the group that is there is another one than the one that was asked for.
-    fn compare(&self, group: &SignerGroup) -> Result<()> {
-        let names: Vec<&str> = group.spec.members.iter().map(|member| member.name.as_str()).collect();
-        let network = serde_json::to_value(group.spec.network)?;
-        let is_same = group.spec.threshold == self.threshold
-            && network == self.network().as_str()
-            && (self.old.is_none() || group.spec.predecessor == self.group(&[])?.spec.predecessor)
-            && (self.members.is_empty() || names == self.members);
-        ensure!(
-            is_same,
-            "a different group named {} already exists: {}-of-{} on {}, with the members {}",
-            self.name,
-            group.spec.threshold,
-            names.len(),
-            network.as_str().unwrap_or_default(),
-            names.join(", ")
-        );
-        Ok(())
-    }
-
-    /// A second run changes nothing, so somebody who corrects an argument has to learn how to apply it.
-    fn warn_of_other_settings(&self, group: &SignerGroup, progress: &Progress) -> Result<()> {
-        let (asked, found) =
-            (serde_json::to_value(self.group(&[])?.spec)?, serde_json::to_value(&group.spec)?);
-        for field in
-            ["kaspaNode", "storage", "gossip"].into_iter().filter(|field| asked[field] != found[field])
-        {
-            progress.warn(format!(
-                "the group's spec.{field} differs from these arguments. To apply them, run: \
-                 kubectl patch signergroup {} -n {} --type merge --patch '{}'",
-                self.name,
-                group.namespace().unwrap_or_default(),
-                json!({"spec": {field: asked[field]}})
-            ));
-        }
-        Ok(())
     }
 
     /// The wallet, computed on this machine, to compare it with what the cluster says.
@@ -489,57 +293,7 @@ impl Init {
     }
 }
 
-/// Warns of a mainnet group in which one faulty member is enough for a second payment.
-fn size_warning(network: Network, needed: u8, members: usize) -> Option<String> {
-    let threshold = Threshold::new(network, needed, members).ok()?;
-    (network == Network::Mainnet && Quorum::new(threshold, None).ok()?.tolerates_lying(threshold) == 0).then(
-        || {
-            format!(
-                "{needed}-of-{members} tolerates no faulty member: a single member that is compromised, or \
-                 restored from a snapshot unnoticed, can cause a request to be paid twice. 3-of-4 tolerates \
-                 one faulty member, and keeps paying while one member is down"
-            )
-        },
-    )
-}
-
 fn annotation(text: &str) -> Result<(String, String), &'static str> {
     let (key, value) = text.split_once('=').ok_or("expected KEY=VALUE")?;
     Ok((key.to_owned(), value.to_owned()))
-}
-
-/// Creates a resource that people later change with `kubectl apply`. Returns whether it is new.
-async fn create_as_applied<K>(api: &Api<K>, object: &K) -> Result<bool>
-where
-    K: Resource<DynamicType = ()> + Clone + DeserializeOwned + Serialize + std::fmt::Debug,
-{
-    create(api, &serde_json::from_value(as_applied(json!(object))?)?, &apply::params(false)).await
-}
-
-/// Creates an object, and leaves one that is there as it is. Returns whether it is new.
-async fn create<K>(api: &Api<K>, object: &K, params: &PostParams) -> Result<bool>
-where
-    K: Resource<DynamicType = ()> + Clone + DeserializeOwned + Serialize + std::fmt::Debug,
-{
-    match api.create(params, object).await {
-        Ok(_) => Ok(true),
-        Err(kube::Error::Api(status)) if status.is_already_exists() => Ok(false),
-        Err(error) => {
-            Err(error).with_context(|| format!("could not create {} {}", K::kind(&()), object.name_any()))
-        }
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_a_mainnet_group_that_tolerates_no_faulty_member_gets_a_warning() {
-        let warns = |(needed, members)| size_warning(Network::Mainnet, needed, members).is_some();
-
-        assert!([(2, 3), (3, 5), (2, 5)].into_iter().all(warns));
-        assert!(![(3, 4), (4, 5), (3, 3)].into_iter().any(warns));
-        assert_eq!(size_warning(Network::Simnet, 2, 3), None);
-    }
 }

@@ -9,7 +9,7 @@ use kube::{
     api::{ObjectMeta, PostParams},
 };
 
-use super::create;
+use super::create::create;
 use crate::{cluster::Cluster, terminal::Progress};
 
 /// A Secret that the new group already has is not changed.
