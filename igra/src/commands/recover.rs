@@ -117,6 +117,17 @@ impl Recover {
             owners.is_some() || self.await_policy.is_none(),
             "--await-policy needs a policy that owners have signed"
         );
+        if owners.is_none() && !plan.saved.about.policies.is_empty() {
+            ensure!(
+                self.policy.is_some(),
+                "the group had owners at the time of the backup, but its GroupPolicy is not signed. Use the \
+                 owners' newest policy and the newest key backups. If those key backups are lost, pass an \
+                 unsigned policy with --policy, and run `igra owners set` after the recovery"
+            );
+            progress.warn(
+                "the group loses its owners: anyone who can edit the GroupPolicy will control the funds",
+            );
+        }
         drop(progress);
         let restored = keys.open(&cluster, &plan.group, owners, &self.passphrase, &self.wrapping).await?;
         plan.declare_vault(&restored.vault)?;

@@ -39,6 +39,7 @@ async fn play(stage: &Stage) -> Result<String> {
     shell
         .run("igra restore keys/vault-alpha.yaml; igra restore keys/vault-gamma.yaml; mv keys elsewhere")
         .await?;
+    an_unsigned_policy_from_git_is_refused(shell).await?;
     shell.refused(&RECOVER.replace("copy", "reverted"), "members enforced the policy").await?;
     shell.refused(RECOVER, "has not ended because of a halt").await?;
     // This backup knows nothing of the newer policy.
@@ -78,6 +79,14 @@ async fn play(stage: &Stage) -> Result<String> {
     shell.has_coins(landlord, 1).await?;
     shell.lose_namespace().await?;
     Ok("a reverted policy and a shortened timelock were refused; the large payment stayed held".to_owned())
+}
+
+async fn an_unsigned_policy_from_git_is_refused(shell: &Shell<'_>) -> Result<()> {
+    let unsigned = json!({"spec": {"signed": null}});
+    let patch = format!("kubectl patch -f {POLICY} --local --type merge --patch '{unsigned}' -o yaml");
+    shell.run(&format!("{patch} | kubectl apply -n vault -f -")).await?;
+    shell.refused(RECOVER, "the group had owners").await?;
+    shell.run("kubectl delete grouppolicy vault -n vault").await.map(drop)
 }
 
 /// Writes `looser.yaml`, which lacks a field of the first policy.
