@@ -104,7 +104,7 @@ impl Application {
             public_keys: wallet.wallet().keys().iter().map(ToString::to_string).collect(),
             dust_sompi: wallet.dust().0.to_string(),
             members: self.members(group, &progress)?,
-            ca: self.authorities(cluster, group).await?,
+            ca: self.authorities(cluster, group).await?.as_deref().map(only_certificates),
             approver: approver.or_else(|| pays.then(new_key)),
             source,
             token,
@@ -201,11 +201,28 @@ fn authority_for(certificate: &str, ca: Option<String>, hosts: &[String]) -> Res
     ca.context("it comes without its CA: pass that with --ca")
 }
 
+/// A PEM file can have the private key beside the certificate, and an application must not get that.
+fn only_certificates(pem: &str) -> String {
+    let [begin, end] = ["-----BEGIN CERTIFICATE-----", "-----END CERTIFICATE-----"];
+    let bodies = pem.split(begin).skip(1).filter_map(|rest| Some(rest.split_once(end)?.0));
+    bodies.map(|body| format!("{begin}{body}{end}\n")).collect()
+}
+
 #[cfg(test)]
 mod tests {
     use rcgen::{CertificateParams, Issuer, KeyPair, generate_simple_self_signed};
 
     use super::*;
+
+    #[test]
+    fn a_private_key_beside_the_certificates_is_left_out() {
+        let made = generate_simple_self_signed(["till".to_owned()]).unwrap();
+        let (certificate, key) = (made.cert.pem(), made.signing_key.serialize_pem());
+
+        let kept = only_certificates(&format!("{key}{certificate}{key}{certificate}{key}"));
+
+        assert_eq!(kept, certificate.repeat(2));
+    }
 
     #[test]
     fn the_authority_is_the_secrets_ca_or_a_self_signed_certificate_that_lists_every_host() {
