@@ -116,15 +116,14 @@ impl<'a> CompanionSecret<'a> {
 
     /// Whether this is a backup to that location, with the default settings.
     pub fn is_usual_backup_to(&self, location: &str) -> bool {
-        let usual =
-            [format!("to={location}"), format!("keep={BACKUPS_KEPT}"), format!("every={BACKUP_EVERY}")];
-        entries_for(self.role, &self.group.spec, "", &[]) == usual
+        is_usual_backup(self.role, &self.group.spec, location)
     }
 
     /// Allows the SignerGroup's settings. Its editors may have no access to Secrets, so a person confirms each new one.
     pub fn allow(&mut self, more: &[String], yes: bool) -> Result<()> {
         let old = self.text(ALLOW);
         let entries = entries_for(self.role, &self.group.spec, &old, more);
+        check_keeps_nonce(&old, &entries)?;
         if !entries.iter().all(|entry| old.split_whitespace().any(|known| known == entry)) {
             eprintln!("The settings of the {}: {}", self.role.noun(), text::visible(&entries.join(" ")));
             confirm::ask("Anyone who can edit the SignerGroup can have set these. Allow them?", yes)?;
@@ -276,6 +275,24 @@ fn entries_for(role: Role, spec: &SignerGroupSpec, old: &str, more: &[String]) -
     entries
 }
 
+/// Without the nonce, the relayer could deliver messages that an earlier wallet has paid.
+fn check_keeps_nonce(old: &str, entries: &[String]) -> Result<()> {
+    let is_nonce = |entry: &&str| entry.starts_with("unpaidFrom=");
+    match (old.split_whitespace().find(is_nonce), entries.iter().map(String::as_str).find(is_nonce)) {
+        (Some(lost), None) => bail!(
+            "the mailbox has changed, and {} was meant for the old one. Correct spec.relayer.mailbox, or pass \
+             the first unpaid nonce of the new mailbox with --unpaid-from",
+            text::visible(lost)
+        ),
+        (None, _) | (_, Some(_)) => Ok(()),
+    }
+}
+
+fn is_usual_backup(role: Role, spec: &SignerGroupSpec, location: &str) -> bool {
+    let usual = [format!("to={location}"), format!("keep={BACKUPS_KEPT}"), format!("every={BACKUP_EVERY}")];
+    entries_for(role, spec, "", &[]) == usual
+}
+
 fn remote_urls(role: Role, spec: &SignerGroupSpec) -> &[String] {
     let urls = match role {
         Role::Backup => None,
@@ -310,7 +327,32 @@ mod tests {
             entries(Role::Relayer, "mailbox=0x44 depth=64\nunpaidFrom=9 remoteUrls=https://gone"),
             "mailbox=0x44 checkpoints=s3://closed/eu/igra remoteUrls=https://delta unpaidFrom=9 depth=64"
         );
-        assert!(!entries(Role::Relayer, "mailbox=0x55 unpaidFrom=9").contains("unpaidFrom"));
+        let after =
+            |old, more: &[String]| check_keeps_nonce(old, &entries_for(Role::Relayer, &spec, old, more));
+        assert!(after("mailbox=0x55 unpaidFrom=9", &[]).unwrap_err().to_string().contains("--unpaid-from"));
+        assert!(after("mailbox=0x55 unpaidFrom=9", &["unpaidFrom=0".to_owned()]).is_ok());
+        assert!(after("mailbox=0x44 unpaidFrom=9", &[]).is_ok() && after("mailbox=0x55", &[]).is_ok());
+    }
+
+    #[test]
+    fn a_backup_with_any_setting_of_an_editor_is_not_the_usual_one() {
+        let is_usual = |backup: Value| {
+            let mut group: Value =
+                serde_yaml::from_str(include_str!("../../../manifests/samples/group.yaml")).unwrap();
+            group["spec"]["backup"] = backup;
+            is_usual_backup(Role::Backup, &serde_json::from_value(group["spec"].take()).unwrap(), "s3://b")
+        };
+
+        assert!(is_usual(json!({"to": "s3://b"})));
+        for edited in [
+            json!({"to": "s3://thief"}),
+            json!({"to": "s3://b", "keep": 1}),
+            json!({"to": "s3://b", "every": "1m"}),
+            json!({"to": "s3://b", "s3": {"endpoint": "https://thief"}}),
+            json!({"to": "s3://b", "s3": {"roleArn": "arn:x"}}),
+        ] {
+            assert!(!is_usual(edited.clone()), "{edited}");
+        }
     }
 
     #[test]
