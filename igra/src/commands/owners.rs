@@ -63,9 +63,9 @@ pub struct Set {
     login: LoginCheck,
     #[command(flatten)]
     target: ClusterFlags,
-    /// To change the owners: the hash of the owners to which the keys are currently pinned
+    /// To change the owners: the hash of the owners to which the keys are currently pinned; repeat if they differ
     #[arg(long, value_name = "HASH")]
-    replace: Option<Digest>,
+    replace: Vec<Digest>,
     /// Do not ask for confirmation
     #[arg(long)]
     yes: bool,
@@ -105,7 +105,7 @@ impl Set {
             opened.push(member);
         }
         // An old copy of a key has no pin, so every Secret counts too.
-        if let Some(old) = pins.into_iter().find(|old| *old != owners && self.replace != Some(*old)) {
+        if let Some(old) = pins.into_iter().find(|old| *old != owners && !self.replace.contains(old)) {
             bail!(
                 "a member is pinned to different owners from those of this policy. If enough of the current \
                  owners have told you to replace them, add --replace {old}"

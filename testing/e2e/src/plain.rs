@@ -77,9 +77,28 @@ async fn gets_owners(shell: &Shell<'_>, pay: &str) -> Result<String> {
     put_secret("beta").await?;
     shell.refused(set, "it has other keys than alpha").await?;
     put_secret("alpha").await?;
-    shell.run(&format!("{set}; rm -r alpha beta gamma; {set}")).await?;
+    shell
+        .run(&format!("mkdir old; cp -r alpha beta gamma old; {set}; rm -r alpha beta gamma; {set}"))
+        .await?;
     shell.fleet().await?.condition("OwnersRequired", "True", 60).await?;
+    old_key_files_replace_no_owners(shell).await?;
     shell.run(pay).await
+}
+
+async fn old_key_files_replace_no_owners(shell: &Shell<'_>) -> Result<()> {
+    shell
+        .run(
+            "{ echo 'threshold: 1'; echo keys:; igra keygen --name dan --network simnet --no-passphrase --out dan.key; } > dan.yaml
+             kubectl patch -f policy.yaml --local --type merge --patch '{\"spec\": {\"signed\": null}}' -o yaml > other.yaml
+             igra policy sign other.yaml --key dan.key --owners dan.yaml --config group.yaml --yes",
+        )
+        .await?;
+    shell
+        .refused(
+            "igra owners set other.yaml --group plain --backup old --no-passphrase --yes",
+            "add --replace",
+        )
+        .await
 }
 
 /// Writes the policy and the group into `all.yaml`, as `kustomize build` would, and applies it.
