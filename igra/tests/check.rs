@@ -122,7 +122,8 @@ fn a_key_backup_must_open_and_be_complete_and_current() {
     };
     let (stranger, right) = (MemberSecrets::generate(Network::Simnet), Some(PASSPHRASE));
 
-    assert!(message(own, Some(owners), right, |_| {}).starts_with("true"));
+    let said = message(own, Some(owners), right, |_| {});
+    assert!(said.starts_with("true") && said.contains("no key backup of beta, gamma, delta"), "{said}");
     for (said, expected) in [
         (message(&stranger, Some(owners), None, |_| {}), "no member of this group"),
         (message(own, Some(owners), Some("another passphrase"), |_| {}), "passphrase is wrong"),

@@ -108,12 +108,15 @@ impl Move {
         let left = balances.map(|it| it.balance_sompi.0).max();
         let shown = left.map_or("an unknown amount".to_owned(), |left| left.to_string());
         let spec = &moving.new.reached.group.spec;
-        let url = match spec.api.inherit_services.iter().any(|name| name == from) {
-            true => format!("Clients can keep their URL: {to} takes over the Service {from}-api."),
+        let service = match spec.api.inherit_services.iter().any(|name| name == from) {
+            true => format!("Clients of the Service {from}-api can keep their URL: {to} takes it over."),
             false => {
-                format!("To let clients keep their URL, add {from} to spec.api.inheritServices of {to}.")
+                format!("To keep the Service {from}-api, add {from} to spec.api.inheritServices of {to}.")
             }
         };
+        let url = format!(
+            "{service} Clients that call each member, as with a connection file, need the new members' URLs."
+        );
         let backup = match spec.backup {
             Some(_) => format!(
                 "Back up {to} now: kubectl delete pod {to}--backup-0 -n {}",

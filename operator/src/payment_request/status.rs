@@ -157,7 +157,7 @@ fn next_state(
         Heard::Conflict(event) => {
             let message = format!(
                 "the group already has a request with this id but a different deadline or payment, and may \
-                 have paid it: see `igra-signer debug inspect-request {event}`. To correct that request, use \
+                 have paid it: see `igra why --key {event}`. To correct that request, use \
                  `igra pay --replaces ID`. Use another id only for a different invoice"
             );
             (about(CONFLICT, event), message)
@@ -167,7 +167,7 @@ fn next_state(
         Heard::Unconfirmed(event) => {
             let message = format!(
                 "a request with this id was paid, but no member in this cluster knows the amount or the \
-                 recipient. Check its transaction: igra-signer debug inspect-request {event}"
+                 recipient. Check its transaction: igra why --key {event}"
             );
             (about(UNKNOWN, event), message)
         }
@@ -185,9 +185,9 @@ fn next_state(
         }
         Heard::Denied { refusal, event, .. } => {
             let order = event.map(|event| {
+                let group = &request.spec.group_ref.name;
                 format!(
-                    ". To cancel the request, run this at each member: igra-signer forbid {event} --reason \
-                     TEXT"
+                    ". To cancel the request, run: igra cancel --key {event} --group {group} --reason TEXT"
                 )
             });
             let message = format!(
@@ -281,6 +281,16 @@ mod tests {
         assert!(denial(&request).is_some());
         request.metadata.generation = Some(2);
         assert!(denial(&request).is_none());
+    }
+
+    #[test]
+    fn a_denied_request_says_how_to_cancel_it_without_entering_a_pod() {
+        let refusal = Refusal { code: "amount_above_max".to_owned(), message: String::new() };
+        let heard = Heard::Refused(refusal, Some("4f0c".to_owned()));
+
+        let status = status(&after(Value::Null, "too_few_approvals"), heard, Timestamp::UNIX_EPOCH);
+
+        assert!(json!(status).to_string().contains("igra cancel --key 4f0c --group g "), "{status:?}");
     }
 
     #[test]

@@ -17,23 +17,30 @@ const NEWEST: &str = "replace this copy with the newest one";
 
 /// One item for each key backup in this file or directory.
 pub fn items(settings: &Settings<'_>, place: &Path, passphrase: &Passphrase) -> Vec<Item> {
-    let files = if place.is_dir() { files_in(settings, place) } else { vec![place.to_owned()] };
+    let (files, lacking) =
+        if place.is_dir() { files_in(settings, place) } else { (vec![place.to_owned()], String::new()) };
     if files.is_empty() {
         let message = format!("{} has no file {}-MEMBER.yaml", place.display(), settings.name);
         return vec![Id::KeyBackup.unmet(message, "pass the key backup's file with --keys")];
     }
     let item = |file: &PathBuf| match test(settings, file, passphrase) {
-        Ok(member) => {
-            Id::KeyBackup.met(format!("{} is a complete and current copy for {member}", file.display()))
-        }
+        Ok(member) => Id::KeyBackup
+            .met(format!("{} is a complete and current copy for {member}{lacking}", file.display())),
         Err((message, fix)) => Id::KeyBackup.unmet(format!("{}: {message}", file.display()), fix),
     };
     files.iter().map(item).collect()
 }
 
-fn files_in(settings: &Settings<'_>, folder: &Path) -> Vec<PathBuf> {
-    let names = settings.group.members.iter().map(|member| secret_name(settings.name, &member.name));
-    names.map(|name| folder.join(format!("{name}.yaml"))).filter(|file| file.exists()).collect()
+/// The key backups in a directory, and a remark on the members without one. Other people may hold those.
+fn files_in(settings: &Settings<'_>, folder: &Path) -> (Vec<PathBuf>, String) {
+    let file = |member: &str| folder.join(format!("{}.yaml", secret_name(settings.name, member)));
+    let names = settings.group.members.iter().map(|member| member.name.as_str());
+    let (found, lacking): (Vec<_>, Vec<_>) = names.partition(|member| file(member).exists());
+    let remark = match lacking.is_empty() {
+        true => String::new(),
+        false => format!("; the directory has no key backup of {}", lacking.join(", ")),
+    };
+    (found.into_iter().map(file).collect(), remark)
 }
 
 /// Returns the member's name, or what is wrong and the fix.
