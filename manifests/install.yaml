@@ -137,8 +137,8 @@ spec:
             properties:
               above:
                 description: |-
-                  Approval tiers: what larger payments need in addition to the signatures that their source requires. A payment
-                  must satisfy every tier whose `amount` it exceeds.
+                  Up to 16 approval tiers: what larger payments need in addition to the signatures that their source requires. A
+                  payment must satisfy every tier whose `amount` it exceeds. Default: `[]`.
                 items:
                   description: 'An approval tier: payments above an amount need approvals, a waiting time, or both.'
                   properties:
@@ -147,13 +147,15 @@ spec:
                       pattern: ^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$
                       type: string
                     approvals:
-                      description: How many of `approvers` must approve the payment. Their signatures on the request count as approvals.
+                      description: |-
+                        How many of `approvers` must approve the payment. Their signatures on the request count as approvals.
+                        Default: `0`.
                       format: int32
                       maximum: 32
                       minimum: 0
                       type: integer
                     approvers:
-                      description: Who may approve, as names from the policy's `approvers`.
+                      description: 'Who may approve, as names from the policy''s `approvers`. Default: `[]`.'
                       items:
                         maxLength: 40
                         type: string
@@ -173,7 +175,7 @@ spec:
               administrators:
                 description: |-
                   The policy administrators, as names from `approvers`. In a group with owners, each of them alone can cancel any
-                  payment and resume halted members.
+                  payment and resume halted members. Default: `[]`.
                 items:
                   maxLength: 40
                   type: string
@@ -359,7 +361,9 @@ spec:
                       rule: self.matches('^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$') && self != '' && duration(self) >= duration('1s')
                 type: object
               guardians:
-                description: The guardians, as names from `approvers`. Each guardian alone can veto a payment or freeze the group.
+                description: |-
+                  The guardians, as names from `approvers`. Each guardian alone can veto a payment or freeze the group.
+                  Default: `[]`.
                 items:
                   maxLength: 40
                   type: string
@@ -392,7 +396,7 @@ spec:
               lifted:
                 description: |-
                   The hashes of the vetoes and freezes that are lifted. A veto or freeze is in force again if its hash is removed
-                  from this list.
+                  from this list. Default: `[]`.
                 items:
                   pattern: ^[0-9a-f]{64}$
                   type: string
@@ -400,40 +404,47 @@ spec:
                 type: array
               reserve:
                 description: |-
-                  Optional and unaudited. A reserve holds most funds at an address from which the chain releases only a share to
-                  the group in each window. `igra reserve new` prints this block. Payments to the reserve skip `amount.max`,
-                  approval tiers and spending limits.
+                  A reserve holds most funds at an address from which the chain releases only a share to the group in each window.
+                  `igra reserve new` prints this block. Payments to the reserve skip the maximum amount, approval tiers and
+                  spending limits. See docs/reference/policy.md#reserve.
+
+                  The reserve is optional and unaudited.
                 properties:
                   address:
                     description: |-
-                      The reserve address. It must be the one that follows from the group's address, `owners`, `threshold`,
-                      `refillKey`, `share`, `window`, `maxFee` and `recovery`.
+                      The reserve address. The policy is rejected unless the address follows from the group's address, `owners`,
+                      `threshold`, `refillKey`, `share`, `window`, `maxFee` and `recovery`.
                     maxLength: 90
                     type: string
                   formerAddresses:
                     description: |-
-                      The addresses of earlier reserves, including a predecessor's. Past payments to them do not count in spending
-                      limits, and new payments to them are denied.
+                      Up to 16 addresses of earlier reserves, including a predecessor's. Past payments to them do not count in
+                      spending limits, and new payments to them are denied. See docs/reference/policy.md#former-reserves.
+                      Default: `[]`.
                     items:
                       maxLength: 90
                       type: string
                     maxItems: 16
                     type: array
                   high:
-                    description: The job returns the surplus to the reserve when the group's balance is above this amount, in KAS and in quotes.
+                    description: |-
+                      The refill job returns the surplus to the reserve when the group's balance is above this amount, in KAS and in
+                      quotes, unless the reserve holds less than that surplus. At least 1 KAS above `target`.
                     pattern: ^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$
                     type: string
                   low:
-                    description: The job refills the group when its balance is below this amount, in KAS and in quotes.
+                    description: |-
+                      The refill job refills the group when its balance is below this amount, in KAS and in quotes. More than 0, and
+                      at most `target`.
                     pattern: ^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$
                     type: string
                   maxFee:
                     default: '2'
-                    description: The maximum fee of a refill or lock, in KAS and in quotes.
+                    description: 'The maximum fee of a refill or lock, in KAS and in quotes. Default: `"2"`.'
                     pattern: ^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$
                     type: string
                   owners:
-                    description: The Schnorr public keys of the reserve's owners, in hex.
+                    description: The Schnorr public keys of the reserve's 1 to 7 owners, in lower-case hex and in the descriptor's order.
                     items:
                       pattern: ^[0-9a-f]{64}$
                       type: string
@@ -458,12 +469,14 @@ spec:
                     - threshold
                     type: object
                   refillKey:
-                    description: The Schnorr public key of the refill job, in hex. It must have no other role in the policy.
+                    description: |-
+                      The Schnorr public key of the refill job, in lower-case hex. It cannot also be the key of an approver, or of an
+                      owner of the reserve or the policy.
                     pattern: ^[0-9a-f]{64}$
                     type: string
                   share:
                     default: 5%
-                    description: The share of the reserve that refills can release in one window, from "0.01%" to "50%".
+                    description: 'The share of the reserve that refills can release in one window, from `0.01%` to `50%`. Default: `5%`.'
                     pattern: ^[0-9]{1,2}([.][0-9]{1,2})?%$
                     type: string
                   target:
@@ -471,14 +484,16 @@ spec:
                     pattern: ^(0|[1-9][0-9]{0,10})([.][0-9]{1,8})?$
                     type: string
                   threshold:
-                    description: How many owners must sign to take funds out of the reserve.
+                    description: How many owners must sign to take funds out of the reserve. At least 2 on mainnet.
                     format: int32
                     maximum: 7
                     minimum: 1
                     type: integer
                   window:
                     default: 24h
-                    description: How old a UTXO of the reserve must be before a refill can spend it.
+                    description: |-
+                      How old a UTXO of the reserve must be before a refill can spend it. One second is ten DAA scores.
+                      Default: `24h`.
                     pattern: ^[1-9][0-9]{0,4}(h([0-9]{1,5}m)?([0-9]{1,5}s)?|m([0-9]{1,5}s)?|s)$
                     type: string
                 required:
@@ -1285,9 +1300,10 @@ spec:
                     type: string
                   inheritServices:
                     description: |-
-                      The names of earlier groups in this namespace whose Service `NAME-api` this group takes over, so that clients
-                      keep their URL after a move. This happens once this group can pay, and the group that has the Service names a
-                      `successor` in its policy or is deleted. The Service gets this group's `port`.
+                      The names of earlier groups in this namespace whose Service `NAME-api` this group takes over, so that its
+                      clients keep their URL after a move. This happens once this group can pay, and the group that has the Service
+                      names a `successor` in its policy or is deleted. The Service gets this group's `port`. A client with one URL
+                      per member, which is the default of Igra's packages, needs the new members' URLs instead.
                     items:
                       maxLength: 36
                       pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
@@ -3542,8 +3558,7 @@ spec:
               reserve:
                 description: |-
                   Refills the group from the `reserve` of its policy, and returns a surplus, from the pod `GROUP--reserve-0`. The
-                  reserve is optional and unaudited. The condition `ReserveReady` shows whether the job works. The Secret
-                  `GROUP--reserve` holds the pod's `api.token`.
+                  condition `ReserveReady` shows whether the job works. The Secret `GROUP--reserve` holds the pod's `api.token`.
                 properties:
                   egressPorts:
                     description: |-
@@ -3687,8 +3702,8 @@ spec:
                 type: object
               restartRevision:
                 description: |-
-                  An arbitrary string. Change it to restart the local members one at a time. The pods of `backup`, `relayer` and
-                  `forwarder` restart too.
+                  An arbitrary string. Change it to restart the local members one at a time. The pods of `backup`, `relayer`,
+                  `forwarder` and `reserve` restart too.
                 type: string
               rollout:
                 description: Settings for rollouts, in which the operator restarts the local members one at a time to apply a change.
@@ -3762,7 +3777,8 @@ spec:
                 default: false
                 description: |-
                   Set to true to stop the pods of all local members. This works even if the group is invalid. When the last pod is
-                  gone, the condition `Ready` has the reason `Suspended`. It also stops `backup`, `relayer` and `forwarder`.
+                  gone, the condition `Ready` has the reason `Suspended`. It also stops `backup`, `relayer`, `forwarder` and
+                  `reserve`.
                 type: boolean
               threshold:
                 description: 'The number of members that must sign a transaction: the m of m-of-n. At least 2 on mainnet. Cannot be changed.'
@@ -3966,7 +3982,9 @@ spec:
                 description: How many of the local members are ready, for example `2/3`. Members in other clusters are not counted.
                 type: string
               reserve:
-                description: The reserve of the policy in force, as a local member reported it within the last minute.
+                description: |-
+                  The reserve of the policy in force, as a local member reported it within the last minute. It does not depend on
+                  the refill job. The amounts are omitted while no local member can read them.
                 properties:
                   address:
                     description: The Kaspa address of the reserve.
@@ -3981,7 +3999,9 @@ spec:
                     description: The balance of the cold address, which holds the locked funds.
                     type: string
                   nextRefill:
-                    description: The estimated time of the next possible refill, in RFC 3339 format. Omitted if a refill is possible now, or never.
+                    description: |-
+                      The time of the next possible refill in RFC 3339 format, estimated to within ten minutes. Omitted if a refill is
+                      possible now, or never.
                     type: string
                 required:
                 - address

@@ -2,6 +2,9 @@
 
 pub mod chart_readme;
 pub mod fields_page;
+mod routes_page;
+mod source;
+mod tables;
 
 use std::{
     fs,
@@ -35,7 +38,8 @@ pub fn run(places: &Places, tools: &Tools, check: bool) -> Result<()> {
     let chart = chart_folder(places);
     copies.push(Generated { file: chart.join("README.md"), text: chart_readme::text(&chart)? });
     let mut stale = settle(places, &copies, check)?;
-    stale.extend(settle(places, &[api_description(places)?], check)?);
+    stale.extend(settle(places, &api_description(places)?, check)?);
+    stale.extend(settle(places, &reference_tables(places)?, check)?);
     // The chart is rendered after its copies are written.
     stale.extend(settle(places, &[install_manifest(places, tools)?], check)?);
     if check && !stale.is_empty() {
@@ -66,10 +70,35 @@ fn custom_resources(places: &Places) -> Result<Vec<Generated>> {
     Ok(files)
 }
 
-/// The OpenAPI description of a signer's API. The signer prints it.
-fn api_description(places: &Places) -> Result<Generated> {
+/// The OpenAPI description of a signer's API, which the signer prints, and the same as a page of the manual.
+fn api_description(places: &Places) -> Result<[Generated; 2]> {
     let text = output(&mut command(workspace::built(places, "igra-signer")?, &["openapi"]))?;
-    Ok(Generated { file: places.root.join("docs/reference/openapi.json"), text })
+    let page = routes_page::text(&serde_json::from_str(&text)?)?;
+    Ok([
+        Generated { file: places.root.join("docs/reference/openapi.json"), text },
+        Generated { file: places.root.join("docs/reference/routes.md"), text: page },
+    ])
+}
+
+/// The pages of the reference, with the tables that come from the code.
+fn reference_tables(places: &Places) -> Result<Vec<Generated>> {
+    let pages = files_below(&places.root.join("docs/reference"), "md")?.into_iter();
+    pages.map(|file| Ok(Generated { text: tables::filled(&places.root, &file)?, file })).collect()
+}
+
+/// The files with an extension at or below a path, in order.
+fn files_below(path: &Path, extension: &str) -> Result<Vec<PathBuf>> {
+    if path.is_file() {
+        return Ok(Vec::from_iter(
+            path.extension().is_some_and(|it| it == extension).then(|| path.to_owned()),
+        ));
+    }
+    let mut files = Vec::new();
+    for entry in fs::read_dir(path).with_context(|| format!("could not read {}", path.display()))? {
+        files.extend(files_below(&entry?.path(), extension)?);
+    }
+    files.sort();
+    Ok(files)
 }
 
 /// Copies of the alerts and dashboards for the chart, because a chart can only read its own files.

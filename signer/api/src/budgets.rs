@@ -16,9 +16,9 @@ use crate::{events::Denial, values::Amount};
 pub struct Budgets {
     /// The name of this member.
     pub member: String,
-    /// One entry for each limit. A limit with the scope `source` or `destination` has one for each source or recipient,
-    /// up to the 100 that have used the most. Recipients without payments are omitted. If no recipient has a payment,
-    /// the limit has a single entry.
+    /// One entry for each limit. A limit with the scope `source` has one for each source. One with the scope
+    /// `destination` has one for each recipient with payments, up to the 100 that have used the most, or a single entry
+    /// if no recipient has a payment.
     pub budgets: Vec<Budget>,
 }
 

@@ -21,6 +21,7 @@ pub const DETAILS: &[(&str, &[&str], &str)] = &[
     ("firstPayload", &["string"], "The hash of the first payload that was received with this id"),
     ("firstSeen", &["integer"], "When the first payload was received"),
     ("from", &["integer"], "The start of the period that the member cannot account for"),
+    ("known", &["boolean", "null"], "Whether the member knows the payment request that was to be cancelled"),
     ("mayHaveMissed", &["boolean"], "Whether the member may have missed payments of the group"),
     ("member", &["string"], "The member that received a request meant for another member"),
     (

@@ -40,9 +40,15 @@ enum Phase {
 
 impl Phases {
     pub fn new(registry: &Registry) -> Self {
-        let help = "Time from this signer's receipt of a payment request to each phase.";
         Self {
-            durations: long_histograms(registry, "event_phase_duration_seconds", help, &["phase"]),
+            durations: long_histograms(
+                registry,
+                "event_phase_duration_seconds",
+                "Histogram of the time from a payment request's arrival at this signer to each `phase`: proposed, \
+                 approved, assembled, submitted, accepted, settled and final. The buckets range from 1 ms to one \
+                 day. Under load, the last two phases are measured for only a sample of the requests.",
+                &["phase"],
+            ),
             finalization: long_histogram(
                 registry,
                 "finalization_duration_seconds",

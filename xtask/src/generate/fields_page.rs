@@ -5,6 +5,7 @@ use std::{fmt::Write, path::Path};
 use anyhow::{Context, Result};
 use serde_json::Value;
 
+use super::tables::row;
 use crate::places;
 
 const KINDS: [&str; 3] = ["signergroups", "grouppolicies", "paymentrequests"];
@@ -24,8 +25,8 @@ const OF_KUBERNETES: [&str; 10] = [
 /// Objects whose fields have rows in another place, each with a sentence that says where.
 const ELSEWHERE: [(&str, &str); 3] = [
     ("members[].local.pod", "It has the same fields as `pod`."),
-    ("sources[].hyperlane", "[The policy](policy.md#bridges) lists its fields."),
-    ("sources[].layerzero", "[The policy](policy.md#bridges) lists its fields."),
+    ("sources[].hyperlane", "[The policy file](settings.md#policyyaml) lists its fields."),
+    ("sources[].layerzero", "[The policy file](settings.md#policyyaml) lists its fields."),
 ];
 
 /// The page for the definitions in a folder.
@@ -61,8 +62,11 @@ fn rows(object: &Value, prefix: &str, page: &mut String) -> Result<()> {
         let path = format!("{prefix}{name}");
         let pointer = ELSEWHERE.into_iter().find(|(place, _)| *place == path).map(|(_, sentence)| sentence);
         let description = field["description"].as_str().unwrap_or_default();
-        let words: Vec<&str> = description.split_whitespace().chain(pointer).collect();
-        writeln!(page, "| `{path}` | {kind} | {} |", words.join(" ").replace('|', "\\|"))?;
+        page.push_str(&row(&[
+            format!("`{path}`"),
+            kind,
+            format!("{description} {}", pointer.unwrap_or_default()),
+        ]));
         match field.get("items") {
             _ if pointer.is_some() || OF_KUBERNETES.contains(&name.as_str()) || name.ends_with("Ref") => {}
             Some(items) => rows(items, &format!("{path}[]."), page)?,

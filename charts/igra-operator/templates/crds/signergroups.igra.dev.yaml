@@ -84,9 +84,10 @@ spec:
                     type: string
                   inheritServices:
                     description: |-
-                      The names of earlier groups in this namespace whose Service `NAME-api` this group takes over, so that clients
-                      keep their URL after a move. This happens once this group can pay, and the group that has the Service names a
-                      `successor` in its policy or is deleted. The Service gets this group's `port`.
+                      The names of earlier groups in this namespace whose Service `NAME-api` this group takes over, so that its
+                      clients keep their URL after a move. This happens once this group can pay, and the group that has the Service
+                      names a `successor` in its policy or is deleted. The Service gets this group's `port`. A client with one URL
+                      per member, which is the default of Igra's packages, needs the new members' URLs instead.
                     items:
                       maxLength: 36
                       pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
@@ -2341,8 +2342,7 @@ spec:
               reserve:
                 description: |-
                   Refills the group from the `reserve` of its policy, and returns a surplus, from the pod `GROUP--reserve-0`. The
-                  reserve is optional and unaudited. The condition `ReserveReady` shows whether the job works. The Secret
-                  `GROUP--reserve` holds the pod's `api.token`.
+                  condition `ReserveReady` shows whether the job works. The Secret `GROUP--reserve` holds the pod's `api.token`.
                 properties:
                   egressPorts:
                     description: |-
@@ -2486,8 +2486,8 @@ spec:
                 type: object
               restartRevision:
                 description: |-
-                  An arbitrary string. Change it to restart the local members one at a time. The pods of `backup`, `relayer` and
-                  `forwarder` restart too.
+                  An arbitrary string. Change it to restart the local members one at a time. The pods of `backup`, `relayer`,
+                  `forwarder` and `reserve` restart too.
                 type: string
               rollout:
                 description: Settings for rollouts, in which the operator restarts the local members one at a time to apply a change.
@@ -2561,7 +2561,8 @@ spec:
                 default: false
                 description: |-
                   Set to true to stop the pods of all local members. This works even if the group is invalid. When the last pod is
-                  gone, the condition `Ready` has the reason `Suspended`. It also stops `backup`, `relayer` and `forwarder`.
+                  gone, the condition `Ready` has the reason `Suspended`. It also stops `backup`, `relayer`, `forwarder` and
+                  `reserve`.
                 type: boolean
               threshold:
                 description: 'The number of members that must sign a transaction: the m of m-of-n. At least 2 on mainnet. Cannot be changed.'
@@ -2765,7 +2766,9 @@ spec:
                 description: How many of the local members are ready, for example `2/3`. Members in other clusters are not counted.
                 type: string
               reserve:
-                description: The reserve of the policy in force, as a local member reported it within the last minute.
+                description: |-
+                  The reserve of the policy in force, as a local member reported it within the last minute. It does not depend on
+                  the refill job. The amounts are omitted while no local member can read them.
                 properties:
                   address:
                     description: The Kaspa address of the reserve.
@@ -2780,7 +2783,9 @@ spec:
                     description: The balance of the cold address, which holds the locked funds.
                     type: string
                   nextRefill:
-                    description: The estimated time of the next possible refill, in RFC 3339 format. Omitted if a refill is possible now, or never.
+                    description: |-
+                      The time of the next possible refill in RFC 3339 format, estimated to within ten minutes. Omitted if a refill is
+                      possible now, or never.
                     type: string
                 required:
                 - address

@@ -67,17 +67,17 @@ async fn the_description_is_served_and_is_the_file_in_the_reference() {
 
 #[test]
 fn the_reference_names_every_route_every_code_and_every_detail() {
-    let (api, request, policy) = (
-        include_str!("../../../../docs/reference/api.md"),
-        include_str!("../../../../docs/reference/request.md"),
-        include_str!("../../../../docs/reference/policy.md"),
-    );
+    let api = include_str!("../../../../docs/reference/api.md");
+    let generated = include_str!("../../../../docs/reference/routes.md");
     for route in routes::all() {
-        let shown = format!("`{} {}", route.method, route.path);
-        assert!(api.contains(&shown), "{shown}");
+        let shown = format!("`{} {}`", route.method, route.path);
+        assert!(generated.contains(&shown), "{shown}");
     }
-    for name in codes().into_iter().chain(DETAILS.iter().map(|(name, _, _)| *name)) {
-        assert!([api, request, policy].iter().any(|page| page.contains(&format!("`{name}`"))), "{name}");
+    for code in codes() {
+        assert!(api.contains(&format!("| `{code}` |")), "{code}");
+    }
+    for (name, _, _) in DETAILS {
+        assert!(generated.contains(&format!("`details.{name}`")), "{name}");
     }
 }
 
