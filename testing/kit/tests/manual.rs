@@ -80,7 +80,7 @@ fn the_index_links_to_every_page() {
     let unlisted =
         files(&docs, &["md"]).into_iter().filter(|page| !listed.contains(page) && !has_moved(page));
 
-    assert_eq!(Vec::from_iter(unlisted), [docs.join("README.md")]);
+    assert_eq!(Vec::from_iter(unlisted), Vec::<PathBuf>::new());
 }
 
 #[test]
