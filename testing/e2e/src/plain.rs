@@ -90,7 +90,8 @@ async fn old_key_files_replace_no_owners(shell: &Shell<'_>) -> Result<()> {
         .run(
             "{ echo 'threshold: 1'; echo keys:; igra keygen --name dan --network simnet --no-passphrase --out dan.key; } > dan.yaml
              kubectl patch -f policy.yaml --local --type merge --patch '{\"spec\": {\"signed\": null}}' -o yaml > other.yaml
-             igra policy sign other.yaml --key dan.key --owners dan.yaml --config group.yaml --yes",
+             igra policy sign other.yaml --key dan.key --owners dan.yaml --config group.yaml --yes
+             kubectl apply -f other.yaml",
         )
         .await?;
     shell
@@ -98,7 +99,8 @@ async fn old_key_files_replace_no_owners(shell: &Shell<'_>) -> Result<()> {
             "igra owners set other.yaml --group plain --backup old --no-passphrase --yes",
             "add --replace",
         )
-        .await
+        .await?;
+    shell.run("kubectl apply -f policy.yaml").await.map(drop)
 }
 
 /// Writes the policy and the group into `all.yaml`, as `kustomize build` would, and applies it.
