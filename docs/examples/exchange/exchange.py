@@ -35,7 +35,7 @@ from igra_client import (
 )
 
 DATABASE = "exchange.db"
-REPAIR_GUIDE = "docs/guides/accept-deposits.md#if-the-ledger-lacks-items"
+REPAIR_GUIDE = "docs/examples/exchange/README.md#if-the-ledger-lacks-items"
 MINIMUM_WITHDRAWAL_KAS = "1"
 # Each deposit becomes a UTXO that the house pays to consolidate. Without a fee, anybody could drain it by tiny deposits.
 DEPOSIT_FEE_KAS = "0.01"

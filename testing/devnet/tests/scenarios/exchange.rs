@@ -12,9 +12,9 @@ use igra_tx::{EventKey, Outpoint, kaspa};
 use serde_json::{Value, json};
 
 use self::site::{
-    DEPTHS, GUIDE,
+    DEPTHS, EXAMPLE, GUIDE,
     Process::{self, Exchange, Forwarder, Member},
-    Site, json_lines,
+    REFERENCE, Site, json_lines,
 };
 
 const KAS: u64 = SOMPI_PER_KAS;
@@ -65,8 +65,7 @@ async fn run(customers: u32) {
 
 impl Scenario {
     async fn open_accounts(&mut self) {
-        self.site.step("Set up the example").await;
-        let told = self.site.step("Give customers their addresses").await;
+        let told = self.site.step(GUIDE, "Give customers their addresses").await;
         assert_eq!(told.lines().next_back(), Some(self.site.address(ALICE).as_str()));
 
         let names = Vec::from_iter((0..self.customers).map(name)).join(" ");
@@ -83,16 +82,19 @@ impl Scenario {
         world.node.fund(&site.address(ALICE), Sompi(25 * KAS)).await.unwrap();
         world.node.fund(&site.address(BOB), Sompi(KAS / 10)).await.unwrap();
 
-        let told = site.step("Collect small deposits").await;
-
+        let told = site.step(REFERENCE, "List waiting deposits").await;
         assert!(told.contains("below_minimum"), "{told}");
+        for section in ["1. Prepare", "2. Sign", "3. Send"] {
+            site.step(REFERENCE, section).await;
+        }
+
         let rescue: Value =
             fs::read_to_string(world.fleet.folder().join("rescue.json")).unwrap().parse().unwrap();
         self.balances[ALICE as usize] = 25 * KAS - FEES;
         self.balances[BOB as usize] =
             rescue["transactions"][0]["amountSompi"].as_u64().unwrap() - DEPOSIT_FEE;
         site.until_balances(&self.balances).await;
-        let shown = site.step("Show a balance").await;
+        let shown = site.step(GUIDE, "Show a balance").await;
         assert!(GUIDE.contains(&shown), "{shown}");
     }
 
@@ -102,7 +104,7 @@ impl Scenario {
         let (site, world, amount) = (&self.site, &self.site.world, Sompi(7 * KAS));
         world.node.pause_miner(true);
         let fork = world.node.state().await.unwrap().virtual_daa_score;
-        let told = site.step("Pay withdrawals").await;
+        let told = site.step(GUIDE, "Pay withdrawals").await;
         assert!(GUIDE.contains(&told), "{told}");
         let key = EventKey::of_request(Network::Simnet, "desk", "w-1").to_string();
         world.until_key(&key, 0, |view| view["state"] == "submitted").await;
@@ -213,7 +215,7 @@ impl Scenario {
 
         let wallet: u64 = world.coins_of_group().await.into_iter().map(|(_, sompi)| sompi).sum();
         let (owed, stray) = (self.balances.iter().sum::<u64>(), STRAY.0 - FORWARD_FEE.0);
-        let books: Value = site.step("Check the ledger").await.parse().unwrap();
+        let books: Value = site.step(EXAMPLE, "Check the ledger").await.parse().unwrap();
         let expected = json!({
             "customers": owed, "withdrawing": 0, "house": wallet - owed - stray, "reserve": 0, "review": stray, "toReview": 1,
             "feed": wallet, "through": books["through"], "total": wallet, "difference": 0,
@@ -222,7 +224,7 @@ impl Scenario {
     }
 
     async fn declare_a_restore(&self) {
-        self.site.step("Restore the database").await;
+        self.site.step(EXAMPLE, "Restore the database").await;
 
         let opened = json_lines(&self.site.exchange("open newcomer").await);
         assert_eq!(opened[0]["account"], 2_000);

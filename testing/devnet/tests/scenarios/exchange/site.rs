@@ -24,6 +24,9 @@ use crate::{
 };
 
 pub const GUIDE: &str = include_str!("../../../../../docs/guides/accept-deposits.md");
+/// The guide sends readers here to run the forwarder without Kubernetes, and for a rescue.
+pub const REFERENCE: &str = include_str!("../../../../../docs/reference/deposits.md");
+pub const EXAMPLE: &str = include_str!("../../../../../docs/examples/exchange/README.md");
 /// Only `coin` is that of mainnet.
 pub const DEPTHS: Depths = Depths { coin: 100, deposit: 10, settled: 100, final_: 150 };
 /// The one address that the policy forbids.
@@ -82,9 +85,9 @@ impl Site {
         deposits::address(&self.world.fleet.group, account)
     }
 
-    /// Runs the commands of a section of the guide. Returns what they print.
-    pub async fn step(&self, section: &str) -> String {
-        self.world.shell(&format!("{} {}", self.shell, self.commands(section))).await
+    /// Runs the commands of a section of a page. Returns what they print.
+    pub async fn step(&self, page: &str, section: &str) -> String {
+        self.world.shell(&format!("{} {}", self.shell, self.commands(page, section))).await
     }
 
     /// Runs the example with other arguments than the guide's.
@@ -117,8 +120,8 @@ impl Site {
     pub fn restart(&mut self) {
         for process in take(&mut self.down) {
             match process {
-                Process::Exchange => self.spawn(process, "Credit deposits", EXCHANGE_LOG),
-                Process::Forwarder => self.spawn(process, "Run the forwarder", FORWARDER_LOG),
+                Process::Exchange => self.spawn(process, GUIDE, "Credit deposits", EXCHANGE_LOG),
+                Process::Forwarder => self.spawn(process, REFERENCE, "Forward", FORWARDER_LOG),
                 Process::Member(at) => self.world.fleet.signers[at].start().unwrap(),
             }
         }
@@ -177,17 +180,21 @@ impl Site {
         self.world.stop().await;
     }
 
-    fn spawn(&mut self, process: Process, section: &str, log: &str) {
+    fn spawn(&mut self, process: Process, page: &str, section: &str, log: &str) {
         let log =
             File::options().create(true).append(true).open(self.world.fleet.folder().join(log)).unwrap();
         let mut command =
-            self.world.command(&format!("{} exec {}", self.shell, self.commands(section).trim()));
+            self.world.command(&format!("{} exec {}", self.shell, self.commands(page, section).trim()));
         self.running.insert(process, command.stdout(log.try_clone().unwrap()).stderr(log).spawn().unwrap());
     }
 
-    /// The commands of a section, with this world's URLs, and without prompts.
-    fn commands(&self, section: &str) -> String {
-        let text = commands(GUIDE, section)
+    /// The commands of a section, with this world's URLs and files, and without prompts. Only Bob's account is rescued.
+    fn commands(&self, page: &str, section: &str) -> String {
+        let text = commands(page, section)
+            .replace("--group treasury", "--config group.yaml")
+            .replace("127.0.0.1:9090", "127.0.0.1:0")
+            .replace("rescue prepare 0-9999", "rescue prepare 1")
+            .replace("--key-backup treasury-alpha.yaml", "--key alpha/keys/signing.key")
             .replace("grpc://localhost:16110", &self.world.node.rpc_url())
             .replace("rescue sign", "rescue sign --yes");
         let signers = self.world.fleet.signers.iter();
