@@ -43,10 +43,13 @@ pub fn divide_change_up_to(
     most: usize,
 ) -> Proposal {
     let Some(change) = proposal.outputs.last() else { return proposal };
+    // A fee that `limits.max` has cut would leave the payment waiting on a busy network, and could not be raised.
+    let uncut = FeeLimits { max: Sompi(u64::MAX), ..*limits };
     let divided = (2..=parts(group, view, &proposal, limits, coins).min(most)).rev().find_map(|parts| {
         let mut divided = proposal.clone();
         divided.outputs.extend(vec![change.clone(); parts - 1]);
-        settle(group, divided, view.fee_rate, limits).ok()
+        let divided = settle(group, divided, view.fee_rate, &uncut).ok()?;
+        (divided.fee()? <= limits.max).then_some(divided)
     });
     divided.unwrap_or(proposal)
 }

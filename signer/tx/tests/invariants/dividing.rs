@@ -111,6 +111,27 @@ fn change_has_as_many_parts_as_the_caller_and_the_fee_limit_allow() {
 }
 
 #[test]
+fn on_a_busy_network_more_parts_never_lower_the_fee_rate() {
+    let keyed = keyed(2, 3);
+    let view = ChainView { fee_rate: FeeRate::new(500), ..keyed.view(&[10_000 * KAS]) };
+    let up_to = |most: usize, limits: &FeeLimits| {
+        let due = [payment(1, 100 * KAS)];
+        let drafted = draft(&keyed.group, &view, &due, limits, &BTreeSet::new(), &[]).unwrap();
+        divide_change_up_to(&keyed.group, &view, drafted, limits, MAX_POOL, most)
+    };
+    for parts in [1, 2, 7, 15, MAX_CHANGE] {
+        let tight = FeeLimits { max: up_to(parts, &LIMITS).fee().unwrap(), ..LIMITS };
+
+        let proposal = up_to(MAX_CHANGE, &tight);
+
+        assert_eq!(
+            (proposal.change(&keyed.group).len(), fee_rate(&keyed.group, &proposal)),
+            (parts, Some(500))
+        );
+    }
+}
+
+#[test]
 fn more_than_four_parts_add_no_costly_storage_mass() {
     let keyed = keyed(2, 3);
     for (kas, parts) in [(80, 4), (127, 5), (402, 16)] {
