@@ -1,6 +1,6 @@
 //! Builds the status of a PaymentRequest from the answers of the signers, and says when to ask them again.
 
-use std::time::Duration;
+use std::{borrow::Cow, time::Duration};
 
 pub use igra_api::EventAnswer as Event;
 use igra_api::SessionState;
@@ -118,6 +118,7 @@ fn next_state(
         |state: &str, refusal| PaymentRequestStatus { state: state.to_owned(), refusal, ..old.clone() };
     let about = |state, event| PaymentRequestStatus { event: Some(event), ..with(state, None) };
     let is_over = now > request.spec.deadline.0;
+    let group = group_flags(request);
     match heard {
         // The signatures name the old group, so the operator cannot pass the request on.
         Heard::Known(event)
@@ -157,7 +158,7 @@ fn next_state(
         Heard::Conflict(event) => {
             let message = format!(
                 "the group already has a request with this id but a different deadline or payment, and may \
-                 have paid it: see `igra why --key {event}`. To correct that request, use \
+                 have paid it: see `igra why --key {event} {group}`. To correct that request, use \
                  `igra pay --replaces ID`. Use another id only for a different invoice"
             );
             (about(CONFLICT, event), message)
@@ -167,7 +168,7 @@ fn next_state(
         Heard::Unconfirmed(event) => {
             let message = format!(
                 "a request with this id was paid, but no member in this cluster knows the amount or the \
-                 recipient. Check its transaction: igra why --key {event}"
+                 recipient. Check its transaction: igra why --key {event} {group}"
             );
             (about(UNKNOWN, event), message)
         }
@@ -184,11 +185,10 @@ fn next_state(
             (with(UNKNOWN, Some(refusal)), message)
         }
         Heard::Denied { refusal, event, .. } => {
-            let order = event.map(|event| {
-                let group = &request.spec.group_ref.name;
-                format!(
-                    ". To cancel the request, run: igra cancel --key {event} --group {group} --reason TEXT"
-                )
+            // With the event key alone, a member could not tell that the requester may cancel it.
+            let order = event.map(|_| {
+                let (source, id) = (quoted(&request.spec.source), quoted(&request.spec.id));
+                format!(". To cancel the request, run: igra cancel --source={source} {group} --reason TEXT -- {id}")
             });
             let message = format!(
                 "{}. The operator resubmits the request only if its approvals change. Until the deadline, \
@@ -204,6 +204,17 @@ fn next_state(
             None => (with(PENDING, None), why),
         },
     }
+}
+
+/// Another namespace may have a group with the same name.
+fn group_flags(request: &PaymentRequest) -> String {
+    let namespace = request.metadata.namespace.as_deref().unwrap_or_default();
+    format!("--group {} --namespace {namespace}", quoted(&request.spec.group_ref.name))
+}
+
+/// An administrator pastes these commands into a shell, and whoever wrote the request chose the text.
+fn quoted(text: &str) -> Cow<'_, str> {
+    shlex::try_quote(text).unwrap_or_default()
 }
 
 /// The status of a request that this version of the operator cannot read. It keeps all that was known.
@@ -285,12 +296,19 @@ mod tests {
 
     #[test]
     fn a_denied_request_says_how_to_cancel_it_without_entering_a_pod() {
-        let refusal = Refusal { code: "amount_above_max".to_owned(), message: String::new() };
-        let heard = Heard::Refused(refusal, Some("4f0c".to_owned()));
+        for id in ["invoice-17", "--yes", "$(reboot)", "a'b\"c;d", "`id`"] {
+            let mut request = after(Value::Null, "too_few_approvals");
+            (request.metadata.namespace, request.spec.id) = (Some("staging".to_owned()), id.to_owned());
+            let refusal = Refusal { code: "amount_above_max".to_owned(), message: String::new() };
 
-        let status = status(&after(Value::Null, "too_few_approvals"), heard, Timestamp::UNIX_EPOCH);
+            let status =
+                status(&request, Heard::Refused(refusal, Some("4f0c".to_owned())), Timestamp::UNIX_EPOCH);
 
-        assert!(json!(status).to_string().contains("igra cancel --key 4f0c --group g "), "{status:?}");
+            let (_, command) = status.conditions[0].message.split_once("run: ").unwrap();
+            let start = "igra cancel --source=git --group g --namespace staging --reason TEXT --".split(' ');
+            assert_eq!(shlex::split(command).unwrap(), Vec::from_iter(start.chain([id])));
+            assert!(id == "invoice-17" || id == "--yes" || command.ends_with(['\'', '"']), "{command}");
+        }
     }
 
     #[test]
