@@ -117,17 +117,13 @@ impl Recover {
             owners.is_some() || self.await_policy.is_none(),
             "--await-policy needs a policy that owners have signed"
         );
-        if owners.is_none() && !plan.saved.about.policies.is_empty() {
-            ensure!(
-                self.policy.is_some(),
-                "the group had owners at the time of the backup, but its GroupPolicy is not signed. Use the \
-                 owners' newest policy and the newest key backups. If those key backups are lost, pass an \
-                 unsigned policy with --policy, and run `igra owners set` after the recovery"
-            );
-            progress.warn(
-                "the group loses its owners: anyone who can edit the GroupPolicy will control the funds",
-            );
-        }
+        let loses_owners = owners.is_none() && !plan.saved.about.policies.is_empty();
+        ensure!(
+            !loses_owners || self.policy.is_some(),
+            "the group had owners at the time of the backup, but its GroupPolicy is not signed. Use the owners' \
+             newest policy and the newest key backups. If those key backups are lost, pass an unsigned policy \
+             with --policy, and run `igra owners set` after the recovery"
+        );
         drop(progress);
         let restored = keys.open(&cluster, &plan.group, owners, &self.passphrase, &self.wrapping).await?;
         plan.declare_vault(&restored.vault)?;
@@ -141,6 +137,13 @@ impl Recover {
         follow_survivors(&cluster, &mut plan, &restored.members).await?;
         let needed = needed_but_suspended(&plan, &restored.members)?;
         plan.show();
+        if loses_owners {
+            eprintln!(
+                "The group had owners, but this policy is not signed, and these keys predate the owners. Anyone \
+                 who can edit the GroupPolicy will control the funds."
+            );
+            confirm::ask("Recover the group without its owners?", self.yes)?;
+        }
         if !needed.is_empty() {
             eprintln!(
                 "A quorum needs members that were suspended at the time of the backup: {}.",
@@ -205,6 +208,9 @@ Next:
             Output::Text => {
                 let spec = &plan.group.spec;
                 println!("\nThe group {name} is recovered.\n\nNext:");
+                if loses_owners {
+                    println!("- Give the group its owners again: see igra owners set --help.");
+                }
                 if spec.backup.is_none() {
                     println!("- Schedule backups again: see igra backup --help.");
                 }

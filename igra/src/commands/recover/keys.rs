@@ -155,6 +155,12 @@ impl KeyBackups {
                 }
             };
             ensure!(
+                pin.is_some() || owners.is_none(),
+                "the policy has owners, but this copy of the keys of {name} predates them. Use the key backups \
+                 that `igra owners set` or `igra init` wrote last. If those are lost, pass an unsigned policy with \
+                 --policy, which recovers the group without owners"
+            );
+            ensure!(
                 pin == owners,
                 "the keys of {name} and the policy have different owners. Use the newest key backups, and \
                  pass the newest policy with --policy"
