@@ -1,5 +1,5 @@
 //! Makes a reorganisation. A second node gets all blocks but the last ones and makes a heavier branch. The first node
-//! then gets that branch.
+//! gets each block of that branch at once: after an old last block, programs would take it for a node that is behind.
 
 use std::collections::BTreeSet;
 
@@ -48,24 +48,21 @@ impl Branch {
         let grown = self.grow(rpc, second.rpc().as_ref(), &removed, instead).await;
         second.stop().await?;
         let grown = grown?;
-        for block in &grown {
-            give(rpc, block.clone()).await?;
-        }
-        let winner = Block::try_from(grown.last().context("the branch has no blocks")?.clone())?.hash();
+        let winner = *grown.last().context("the branch has no blocks")?;
         if rpc.get_sink().await?.sink != winner {
             bail!("the heavier branch did not become the virtual chain");
         }
         Ok(Reorganisation { removed: removed.len(), added: grown.len() })
     }
 
-    /// The blocks of a branch without `removed` that is heavier than the first node's chain.
+    /// Gives the first node a branch without `removed` that is heavier than its chain. Returns the branch's blocks.
     async fn grow(
         &self,
         first: &dyn RpcApi,
         second: &dyn RpcApi,
         removed: &BTreeSet<Hash>,
         instead: &[Transaction],
-    ) -> anyhow::Result<Vec<RpcRawBlock>> {
+    ) -> anyhow::Result<Vec<Hash>> {
         copy_without(first, second, removed).await?;
         for transaction in instead {
             second.submit_transaction(RpcTransaction::from(transaction), false).await?;
@@ -77,7 +74,7 @@ impl Branch {
                 bail!("the branch grew to {} blocks and is not heavier yet", grown.len());
             }
             let hash = mine_one(second, &self.reward_to, || Filling::Mempool, None).await?;
-            grown.push(raw(second.get_block(hash, true).await?)?);
+            grown.push(give(first, raw(second.get_block(hash, true).await?)?).await?);
         }
         Ok(grown)
     }
