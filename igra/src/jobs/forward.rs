@@ -141,6 +141,7 @@ impl Job {
 
 impl Running<'_> {
     async fn work_with(&mut self, node: &Kaspad) -> Result<Infallible> {
+        self.schedule.change_node();
         loop {
             if !self.round(node).await? {
                 sleep(POLL).await;

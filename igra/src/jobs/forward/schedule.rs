@@ -56,6 +56,13 @@ impl Schedule {
         }
     }
 
+    /// Makes the accounts with a ready deposit due, because another Kaspa node may lack their forwards.
+    pub fn change_node(&mut self) {
+        for entry in self.entries.values_mut() {
+            entry.is_touched |= entry.holding.has_ready();
+        }
+    }
+
     /// The accounts of the next lookup, and whether more are due.
     pub fn due(&mut self, now: Now) -> (Vec<Account>, bool) {
         let (turn, mut due, mut utxos) = (Account(self.turn), Vec::new(), 0);
@@ -178,6 +185,17 @@ mod tests {
 
         assert_eq!(run.forwards[..6], [10, 11, 14, 26, 56, 86]);
         assert!(run.forwards.last() >= Some(&3_570));
+    }
+
+    #[test]
+    fn another_node_gets_a_waiting_forward_at_once() {
+        let (mut run, deposit) = (Run::touched(), [utxo(0, MINIMUM, 0)]);
+        run.until(60, &deposit);
+
+        run.schedule.change_node();
+        run.until(62, &deposit);
+
+        assert_eq!(run.forwards, [10, 11, 14, 26, 56, 60, 61]);
     }
 
     #[test]
