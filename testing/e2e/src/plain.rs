@@ -12,6 +12,7 @@ use crate::{
     s3::strict::{LOCKED_BUCKET, StrictS3},
     shell::Shell,
     stage::Stage,
+    transit::{self, LOGIN},
 };
 
 const GROUP: &str = "plain";
@@ -56,8 +57,12 @@ pub async fn comes_back_from_a_locked_bucket(stage: &Stage) -> Result<String> {
     shell.has_coins(shop, 2).await?;
     stage.with_more_blocks(gets_owners(shell, &pay("third --key cy.key"))).await?;
     shell.has_coins(shop, 3).await?;
+    stage.with_more_blocks(recovers_with_keys_older_than_its_owners(shell)).await?;
+    stage.with_more_blocks(wraps_key_files(shell, &pay("fourth --key cy.key"))).await?;
+    shell.has_coins(shop, 4).await?;
     shell.lose_namespace().await?;
-    Ok("backed up over a private CA and without bulk deletes; recovered and pinned from key files".to_owned())
+    Ok("backed up over a private CA and without bulk deletes; recovered, pinned and wrapped from key files"
+        .to_owned())
 }
 
 /// The first member has a Secret that a person made, and the others have those of the recovery.
@@ -101,6 +106,36 @@ async fn old_key_files_replace_no_owners(shell: &Shell<'_>) -> Result<()> {
         )
         .await?;
     shell.run("kubectl apply -f policy.yaml").await.map(drop)
+}
+
+async fn recovers_with_keys_older_than_its_owners(shell: &Shell<'_>) -> Result<()> {
+    let unsigned = json!({"spec": {"signed": null}});
+    shell
+        .run(&format!(
+            "kubectl patch -f policy.yaml --local --type merge --patch '{unsigned}' -o yaml > unsigned.yaml
+             igra backup plain --to copy"
+        ))
+        .await?;
+    shell.lose_namespace().await?;
+    let recover = "igra recover plain --from copy --keys old --timeout 5m";
+    shell.refused(&format!("{recover} --yes"), "predates them").await?;
+    shell.refused(&format!("{recover} --policy unsigned.yaml < /dev/null"), "will control the funds").await?;
+    let told = shell.run(&format!("{recover} --policy unsigned.yaml --yes")).await?;
+    ensure!(told.contains("Give the group its owners again"), "{told}");
+    Ok(())
+}
+
+async fn wraps_key_files(shell: &Shell<'_>, pay: &str) -> Result<String> {
+    let _vault = transit::start(shell, &[(GROUP, &MEMBERS.join(","))]).await?;
+    shell
+        .run(&format!(
+            "kubectl wait signergroup plain -n plain --for=condition=Ready --timeout 4m; {LOGIN}
+             igra keys wrap --group plain --vault vault.yaml --backup old --no-passphrase --yes --timeout 3m"
+        ))
+        .await?;
+    transit::all_are_wrapped(shell, MEMBERS.len()).await?;
+    shell.fleet().await?.condition("KeysWrapped", "True", 60).await?;
+    shell.run(pay).await
 }
 
 /// Writes the policy and the group into `all.yaml`, as `kustomize build` would, and applies it.
