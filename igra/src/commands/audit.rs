@@ -37,6 +37,9 @@ pub struct Audit {
     /// Treat the value of --payment as an event key
     #[arg(long, requires = "payment", conflicts_with = "source")]
     key: bool,
+    /// Treat the value of --payment as the id of a request, even if it looks like an event key
+    #[arg(long, requires = "payment", conflicts_with = "key")]
+    id: bool,
     /// Show the log of this member [default: the first member that responds]
     #[arg(long, value_name = "NAME")]
     member: Option<String>,
@@ -58,7 +61,7 @@ impl Audit {
         match self.payment {
             // An entry `signed` is found only by its approval, which may be older than `since`.
             Some(payment) => {
-                let which = Which { payment, source: self.source, is_key: self.key };
+                let which = Which { payment, source: self.source, is_key: self.key, is_id: self.id };
                 query.event = Some(which.key(members.wallet.network, signers).await?.to_string());
             }
             None => query.since = Some(since),

@@ -34,6 +34,9 @@ pub struct Which {
     /// Treat PAYMENT as an event key, such as the id of a bridge message
     #[arg(long = "key", conflicts_with = "source")]
     pub is_key: bool,
+    /// Treat PAYMENT as the id of a request, even if it looks like an event key
+    #[arg(long = "id", conflicts_with = "is_key")]
+    pub is_id: bool,
 }
 
 /// The error when no member that answers knows the payment.
@@ -77,7 +80,7 @@ impl Which {
                 let advice =
                     "If you passed an event key or the id of a bridge message, replace --source with --key";
                 ensure!(
-                    self.payment.parse::<EventKey>().is_err(),
+                    self.is_id || self.payment.parse::<EventKey>().is_err(),
                     "none of the responding members knows the payment. {advice}. If you passed the id of \
                      a request, pass its event key instead: {key} --key"
                 );
@@ -94,7 +97,7 @@ impl Which {
 
     /// A bridge shows the id of a message, which is its key, with 0x.
     fn as_key(&self) -> Option<EventKey> {
-        self.payment.to_lowercase().trim_start_matches("0x").parse().ok()
+        self.payment.to_lowercase().trim_start_matches("0x").parse().ok().filter(|_| !self.is_id)
     }
 
     /// Fails unless the members know exactly one such payment.
@@ -115,6 +118,10 @@ impl Which {
         let (mut known, unknown): (Vec<_>, Vec<_>) =
             payments.into_iter().partition(|payment| payment.events().next().is_some());
         let names = Vec::from_iter(known.iter().filter_map(|payment| payment.source.as_deref()));
+        ensure!(
+            names.is_empty() || names.len() == known.len(),
+            "this is the id of one payment, and the event key of another: add --id or --key"
+        );
         ensure!(
             known.len() <= 1,
             "the sources {} each have this id: choose one with --source",

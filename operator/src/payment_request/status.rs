@@ -185,10 +185,11 @@ fn next_state(
             (with(UNKNOWN, Some(refusal)), message)
         }
         Heard::Denied { refusal, event, .. } => {
-            // With the event key alone, a member could not tell that the requester may cancel it.
+            // With the event key alone, a member could not tell that the requester may cancel it. Without
+            // `--id`, an id that is the event key of another payment would cancel that payment.
             let order = event.map(|_| {
                 let (source, id) = (quoted(&request.spec.source), quoted(&request.spec.id));
-                format!(". To cancel the request, run: igra cancel --source={source} {group} --reason TEXT -- {id}")
+                format!(". To cancel the request, run: igra cancel --source={source} {group} --reason TEXT --id -- {id}")
             });
             let message = format!(
                 "{}. The operator resubmits the request only if its approvals change. Until the deadline, \
@@ -305,7 +306,8 @@ mod tests {
                 status(&request, Heard::Refused(refusal, Some("4f0c".to_owned())), Timestamp::UNIX_EPOCH);
 
             let (_, command) = status.conditions[0].message.split_once("run: ").unwrap();
-            let start = "igra cancel --source=git --group g --namespace staging --reason TEXT --".split(' ');
+            let start =
+                "igra cancel --source=git --group g --namespace staging --reason TEXT --id --".split(' ');
             assert_eq!(shlex::split(command).unwrap(), Vec::from_iter(start.chain([id])));
             assert!(id == "invoice-17" || id == "--yes" || command.ends_with(['\'', '"']), "{command}");
         }

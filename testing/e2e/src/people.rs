@@ -3,6 +3,8 @@
 use std::{fs, path::PathBuf};
 
 use anyhow::{Context, Result, ensure};
+use igra_events::event_key;
+use igra_group::Network;
 use reqwest::StatusCode;
 use serde_json::{Value, json};
 use tokio::process::Command;
@@ -148,6 +150,12 @@ async fn cancel_takes_no_guess(stage: &Stage, known_id: &str) -> Result<()> {
         cancelled_key(&[&known, "--source", "treasury-api"]).await? == known,
         "a key was taken for an id"
     );
+    ensure!(
+        cancelled_key(&["--id", &known, "--source", "treasury-api"]).await?
+            == event_key(Network::Simnet, "treasury-api", &known).to_string(),
+        "an id was taken for the key of another payment"
+    );
+    refused(&mut cancel(&[&known]), "add --id or --key").await?;
     refused(&mut cancel(&["e2e-other", "--source", "tresury-api"]), "has no source tresury-api").await?;
     let [plain, prefixed, id] = ["5e", "5f", "6f"].map(|byte| byte.repeat(32));
     refused(&mut cancel(&[&plain, "--source", "treasury-api"]), "pass its event key instead").await?;
