@@ -31,9 +31,6 @@ const VOID: &str = "void";
 /// refusals are looked at again.
 const FOR_GOOD: &str = "No member can ever pay it";
 
-/// Two people who each chose a new id would pay twice.
-const REPLACE: &str = "If the payment is still due, use `igra pay --replaces ID`, which pays it only once";
-
 const SOONEST: Duration = Duration::from_secs(2);
 const LATEST: Duration = Duration::from_secs(300);
 /// A request that no member has yet should not wait long once its group is back.
@@ -94,7 +91,7 @@ pub fn status(request: &PaymentRequest, heard: Heard, now: Timestamp) -> Payment
         VOID => (
             ConditionStatus::False,
             Reason::Void,
-            format!("the request is void, so it can never be paid. {REPLACE}"),
+            format!("the request is void, so it can never be paid. {}", replacement_advice(request)),
         ),
         REFUSED => (ConditionStatus::False, Reason::Refused, message),
         CONFLICT => (ConditionStatus::Unknown, Reason::Conflict, message),
@@ -152,14 +149,16 @@ fn next_state(
             "the members no longer know the request's transaction: look it up on the chain".to_owned(),
         ),
         Heard::Never(refusal) => {
-            let message = format!("{}. {REPLACE}. This request has ended. {FOR_GOOD}", refusal.message);
+            let advice = replacement_advice(request);
+            let message = format!("{}. {advice}. This request has ended. {FOR_GOOD}", refusal.message);
             (with(REFUSED, Some(refusal)), message)
         }
         Heard::Conflict(event) => {
             let message = format!(
                 "the group already has a request with this id but a different deadline or payment, and may \
                  have paid it: see `igra why --key {event} {group}`. To correct that request, use \
-                 `igra pay --replaces ID`. Use another id only for a different invoice"
+                 `{}`. Use another id only for a different invoice",
+                replace_command(request)
             );
             (about(CONFLICT, event), message)
         }
@@ -205,6 +204,16 @@ fn next_state(
             None => (with(PENDING, None), why),
         },
     }
+}
+
+/// Two people who each chose a new id would pay twice.
+fn replacement_advice(request: &PaymentRequest) -> String {
+    format!("If the payment is still due, use `{}`, which pays it only once", replace_command(request))
+}
+
+fn replace_command(request: &PaymentRequest) -> String {
+    let (id, source) = (quoted(&request.spec.id), quoted(&request.spec.source));
+    format!("igra pay --replaces={id} --source={source} {} RECIPIENT AMOUNT", group_flags(request))
 }
 
 /// Another namespace may have a group with the same name.
@@ -351,10 +360,14 @@ mod tests {
         let event = json!({"event": "ee".repeat(32), "state": VOID, "explanation": explanation});
         let void = Heard::Known(serde_json::from_value(event).unwrap());
         for heard in [void, never(), Heard::Conflict("e".to_owned())] {
-            let status = status(&after(Value::Null, "too_few_approvals"), heard, Timestamp::UNIX_EPOCH);
+            let mut request = after(Value::Null, "too_few_approvals");
+            (request.metadata.namespace, request.spec.id) = (Some("staging".to_owned()), "rent".to_owned());
+
+            let status = status(&request, heard, Timestamp::UNIX_EPOCH);
 
             let message = &status.conditions[0].message;
-            assert!(message.contains("igra pay --replaces") && !message.contains("new id"), "{message}");
+            let command = "igra pay --replaces=rent --source=git --group g --namespace staging ";
+            assert!(message.contains(command) && !message.contains("new id"), "{message}");
         }
     }
 
