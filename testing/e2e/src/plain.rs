@@ -122,7 +122,11 @@ async fn recovers_with_keys_older_than_its_owners(shell: &Shell<'_>) -> Result<(
     shell.refused(&format!("{recover} --policy unsigned.yaml < /dev/null"), "will control the funds").await?;
     let told = shell.run(&format!("{recover} --policy unsigned.yaml --yes")).await?;
     ensure!(told.contains("Give the group its owners again"), "{told}");
-    Ok(())
+
+    // The newer key backups turn up, but the Secrets take precedence over them.
+    shell.run("kubectl apply -f policy.yaml").await?;
+    shell.refused("igra recover plain --from copy --keys . --yes", "delete secret plain-alpha").await?;
+    shell.run("kubectl apply -f unsigned.yaml").await.map(drop)
 }
 
 async fn wraps_key_files(shell: &Shell<'_>, pay: &str) -> Result<String> {

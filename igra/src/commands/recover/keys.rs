@@ -117,12 +117,12 @@ impl KeyBackups {
         for (member, local) in group.spec.members.iter().filter_map(|it| Some((it, it.local.as_ref()?))) {
             let (name, secret) = (&member.name, &local.key_secret_ref.name);
             let names = Names { namespace: &cluster.namespace, group: &group_name, member: name };
-            let pin = match (
+            let (pin, copy) = match (
                 member::find(cluster, secret).await?,
                 self.backups.iter().find(|it| it.member == *name),
             ) {
                 (None, None) => continue,
-                (Some(found), _) => {
+                (Some(found), backup) => {
                     let fits = found.public_key.as_ref().is_none_or(|key| *key == member.public_key);
                     ensure!(
                         fits,
@@ -133,7 +133,18 @@ impl KeyBackups {
                         wrapping.check_is_decided(name, found.vault.is_some() && local.vault.is_none())?;
                     }
                     // The Secret of another program does not show its owners. The signer checks them at its start.
-                    found.public_key.map_or(owners, |_| found.owners)
+                    let pin = found.public_key.map_or(owners, |_| found.owners);
+                    let is_old = pin.is_none() && owners.is_some();
+                    // The Secret may be the last copy, unless the key backup opens.
+                    if let Some(backup) = backup.filter(|it| is_old && it.public_key == member.public_key) {
+                        ensure!(
+                            member::open(backup, passphrase)?.signing().owners() != owners,
+                            "the Secret {secret} predates the owners, but your key backup of {name} is current. Run \
+                             `kubectl delete secret {secret} -n {}`, and then this command again",
+                            cluster.namespace
+                        );
+                    }
+                    (pin, format!("the Secret {secret}"))
                 }
                 (None, Some(backup)) => {
                     let shown = format!("the key backup of {name} in {}", self.folder.display());
@@ -143,7 +154,7 @@ impl KeyBackups {
                         "{shown} does not match that member's keys in the SignerGroup"
                     );
                     let vault = wrapping.choose(names, backup.wrapped || local.vault.is_some())?;
-                    let opened = member::open(backup, passphrase).context(shown)?;
+                    let opened = member::open(backup, passphrase).with_context(|| shown.clone())?;
                     let password = member::password(cluster, local).await;
                     let password = password
                         .with_context(|| format!("first create the Secret with a password for {name}"))?;
@@ -151,18 +162,18 @@ impl KeyBackups {
                     restored
                         .secrets
                         .push(member::secret(secret, backup, &opened, password, vault.as_ref()).await?);
-                    opened.signing().owners()
+                    (opened.signing().owners(), shown)
                 }
             };
             ensure!(
                 pin.is_some() || owners.is_none(),
-                "the policy has owners, but this copy of the keys of {name} predates them. Use the key backups \
-                 that `igra owners set` or `igra init` wrote last. If those are lost, pass an unsigned policy with \
-                 --policy, which recovers the group without owners"
+                "the policy has owners, but {copy} predates them. With --keys, pass the key backups that `igra owners \
+                 set` or `igra init` wrote last. If those are lost, pass an unsigned policy with --policy, which \
+                 recovers the group without owners"
             );
             ensure!(
                 pin == owners,
-                "the keys of {name} and the policy have different owners. Use the newest key backups, and \
+                "{copy} and the policy have different owners. Use the newest key backups, and \
                  pass the newest policy with --policy"
             );
             restored.members.push(name.clone());
