@@ -74,7 +74,7 @@ pub struct Init {
     /// The group to replace. The new group inherits its namespace, settings, policy, owners and tokens
     #[arg(long, value_name = "GROUP", conflicts_with_all = ["network", "approver", "storage", "storage_class", "access_mode"])]
     succeeds: Option<String>,
-    /// Take over the old group's Service after the move, so that clients keep their URL. It then serves the new feed
+    /// Take over the old group's Service after the move, so that its clients keep their URL. It then serves the new feed
     #[arg(long, requires = "succeeds", conflicts_with = "network")]
     inherit_service: bool,
     /// The Kaspa network: mainnet, testnet-10, devnet or simnet
@@ -161,7 +161,8 @@ impl Init {
                     old.group.namespace().unwrap_or_default()
                 ));
             }
-            old.reserve_warning().into_iter().for_each(|warning| progress.warn(warning));
+            let warnings = [old.reserve_warning(), old.quorum_warning(self.threshold, self.count())];
+            warnings.into_iter().flatten().for_each(|warning| progress.warn(warning));
             self.old = Some(Box::new(old));
         }
         let is_alone = owners.as_ref().is_some_and(|owners| owners.threshold < 2);

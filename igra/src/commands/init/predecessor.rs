@@ -90,6 +90,15 @@ impl Predecessor {
         ))
     }
 
+    pub fn quorum_warning(&self, threshold: u8, members: usize) -> Option<String> {
+        let quorum =
+            self.group.spec.quorum.filter(|_| self.quorum_for(threshold.into(), members).is_none())?;
+        Some(format!(
+            "a {threshold}-of-{members} group does not inherit `quorum: {quorum}`. It gets the default quorum, which \
+             may tolerate fewer faulty members: see docs/concepts.md#threshold-quorum-and-faulty-members"
+        ))
+    }
+
     /// The old specification, with the wallet of the new one, and with its nodes and its `gossip` if it has any.
     pub fn settings_for(&self, new: &Value) -> Value {
         let (old, mut spec) = (&self.group.spec, json!(self.group.spec));
@@ -102,13 +111,10 @@ impl Predecessor {
                 }
             }
         }
-        let fits = |quorum: &u8| {
-            members.len() == old.members.len() && new["threshold"].as_u64() <= Some((*quorum).into())
-        };
         let key_of = |name: &String| old.members.iter().find(|it| it.name == *name).map(|it| &it.public_key);
         let mut changes = json!({
             "threshold": new["threshold"],
-            "quorum": old.quorum.filter(fits),
+            "quorum": self.quorum_for(new["threshold"].as_u64().unwrap_or_default(), members.len()),
             "members": members,
             "policyRef": new["policyRef"],
             "predecessor": {
@@ -131,5 +137,33 @@ impl Predecessor {
         }
         json_patch::merge(&mut spec, &changes);
         spec
+    }
+
+    fn quorum_for(&self, threshold: u64, members: usize) -> Option<u8> {
+        let old = &self.group.spec;
+        old.quorum.filter(|quorum| members == old.members.len() && threshold <= (*quorum).into())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_custom_quorum_is_inherited_or_gets_a_warning() {
+        let sample = include_str!("../../../../manifests/samples/production/group.yaml");
+        let mut group: SignerGroup = serde_yaml::from_str(sample).unwrap();
+        (group.spec.threshold, group.spec.quorum, group.spec.expected_address) = (2, Some(3), None);
+        let policy = include_str!("../../../../manifests/samples/production/policy.yaml");
+        let (wallet, policy) = (group_of(&group.spec).unwrap(), serde_yaml::from_str(policy).unwrap());
+        let old = Predecessor { group, wallet, owners: None, has_self_signed_certificate: false, policy };
+
+        for (threshold, members, quorum) in
+            [(2, 4, Some(3)), (3, 4, Some(3)), (4, 4, None), (2, 3, None), (3, 5, None)]
+        {
+            let new = json!({"threshold": threshold, "members": vec![json!({}); members]});
+            assert_eq!(old.settings_for(&new)["quorum"].as_u64(), quorum);
+            assert_eq!(old.quorum_warning(threshold, members).is_some(), quorum.is_none());
+        }
     }
 }
