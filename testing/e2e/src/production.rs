@@ -117,6 +117,7 @@ async fn follow_the_guide(
     ensure!(rules(&signed) == rules(&unsigned), "signing has changed a line: {signed}");
     follow(create).await?;
     ensure!(fs::read_to_string(&policy)? == signed, "a second igra init has changed the policy");
+    follow(&shell.commands("go-to-production.md", "Make changes")?).await?;
     follow(apply).await?;
     until("igra check to pass", 120, async || {
         Ok(follow(&format!("sleep 1; exec >&2\n{check}")).await.map(drop).map_err(|error| error.to_string()))
