@@ -143,7 +143,7 @@ fn commands(stage: &Stage) -> Result<Vec<String>> {
 pub(crate) fn section(stage: &Stage, page: &str, heading: &str) -> Result<String> {
     let file = stage.environment.chart.join("../../docs").join(page);
     let text = fs::read_to_string(&file).with_context(|| format!("could not read {}", file.display()))?;
-    let section = text.split(&format!("\n{heading}\n")).nth(1);
+    let section = text.split(&format!("{heading}\n")).nth(1);
     let section = section.with_context(|| format!("{page} has no section \"{heading}\""))?;
     Ok(section.split("\n## ").next().unwrap_or_default().to_owned())
 }

@@ -187,7 +187,7 @@ impl Settings<'_> {
             Some(_) => Id::Tls.met("the API requires TLS"),
             None => Id::Tls.unmet(
                 "tokens cross the network in plain text",
-                "set spec.api.tlsSecretRef: see docs/guides/expose-the-api.md",
+                "set spec.api.tlsSecretRef: see docs/guides/expose-the-api.md#add-tls-to-a-group",
             ),
         }
     }
