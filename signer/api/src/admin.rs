@@ -40,7 +40,9 @@ pub struct HaltAnswer {
     /// Why and since when the signer is halted. A signer that was already halted keeps the first cause, and appends the
     /// new reason to `text`.
     pub halt: Option<Halt>,
-    /// The names of all members, so that a caller with only the role `halt` can halt the others. Version 0.1 omits it.
+    /// The names of all members, so that a caller with only the role `halt` can halt the others.
+    ///
+    /// Version 0.1 omits it.
     #[serde(default)]
     pub members: Vec<String>,
 }

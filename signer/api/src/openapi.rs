@@ -144,7 +144,7 @@ fn refusal() -> Value {
         "required": ["code", "message", "timestamp", "requestId", "details"],
         "additionalProperties": false,
         "properties": {
-            "code": { "$ref": "#/components/schemas/ErrorCode" },
+            "code": { "$ref": "#/components/schemas/ErrorCode", "description": "The machine-readable reason" },
             "message": { "type": "string", "description": "A human-readable description of the error" },
             "timestamp": { "type": "string", "format": "date-time", "description": "When the error occurred" },
             "requestId": { "type": "string", "description": "The client's `x-request-id`, or else a random string. It is also in the header `x-request-id` and in the signer's log" },
