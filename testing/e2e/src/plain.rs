@@ -108,7 +108,7 @@ async fn old_key_files_replace_no_owners(shell: &Shell<'_>) -> Result<()> {
     shell.run("kubectl apply -f policy.yaml").await.map(drop)
 }
 
-async fn recovers_with_keys_older_than_its_owners(shell: &Shell<'_>) -> Result<()> {
+async fn recovers_with_keys_older_than_its_owners(shell: &Shell<'_>) -> Result<String> {
     let unsigned = json!({"spec": {"signed": null}});
     shell
         .run(&format!(
@@ -126,7 +126,7 @@ async fn recovers_with_keys_older_than_its_owners(shell: &Shell<'_>) -> Result<(
     // The newer key backups turn up, but the Secrets take precedence over them.
     shell.run("kubectl apply -f policy.yaml").await?;
     shell.refused("igra recover plain --from copy --keys . --yes", "delete secret plain-alpha").await?;
-    shell.run("kubectl apply -f unsigned.yaml").await.map(drop)
+    shell.run("kubectl apply -f unsigned.yaml").await
 }
 
 async fn wraps_key_files(shell: &Shell<'_>, pay: &str) -> Result<String> {
