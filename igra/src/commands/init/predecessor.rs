@@ -141,7 +141,7 @@ impl Predecessor {
 
     fn quorum_for(&self, threshold: u64, members: usize) -> Option<u8> {
         let old = &self.group.spec;
-        old.quorum.filter(|quorum| members == old.members.len() && threshold <= (*quorum).into())
+        old.quorum.filter(|quorum| members == old.members.len() && threshold <= u64::from(*quorum))
     }
 }
 
