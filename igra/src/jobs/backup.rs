@@ -9,7 +9,7 @@ mod timelock;
 
 use std::{collections::BTreeMap, fs, net::SocketAddr, num::NonZeroUsize, path::PathBuf, time::Duration};
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, bail, ensure};
 use futures::future::join_all;
 use igra_api::{GroupAnswer, Seal, SealRequest, routes};
 use igra_config::text::plural;
@@ -127,14 +127,18 @@ impl Job {
             let deliveries = signers.iter_mut().zip(&views);
             join_all(deliveries.map(|(signer, view)| deliver(&before.stops, signer, view, progress))).await;
         }
-        let forgotten = before.filter(|_| views.iter().all(awaits_recovery));
+        let all_look_new = views.iter().all(awaits_recovery);
         // Declared backups start by themselves wherever the SignerGroup is applied.
-        ensure!(
-            self.every.is_none() || forgotten.is_none(),
-            "every member may have lost its database, so the backups in {place} are left unchanged for `igra \
-             recover`. Run: igra recover {group} --from {}",
-            self.to
-        );
+        if all_look_new && self.every.is_some() {
+            // A backup of such members would make the next run take a new group for a lost one.
+            ensure!(before.is_some(), "the first backup waits until a member is ready");
+            bail!(
+                "every member may have lost its database, so the backups in {place} are left unchanged for `igra \
+                 recover`. Run: igra recover {group} --from {}",
+                self.to
+            );
+        }
+        let forgotten = before.filter(|_| all_look_new);
         let known = earlier.as_ref().map(|it| &it.history);
         let (history, told) = history::gather((wallet.id(), enough), &mut signers, known, progress).await?;
         let halt = |it: &GroupAnswer| Some((it.member.clone(), it.halt.as_ref()?.text.clone()));

@@ -50,6 +50,26 @@ async fn old_backups_give_way_to_new_ones_but_not_to_restarts_or_to_members_with
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn members_without_a_backup_are_not_told_to_recover_from_one() {
+    let mut options = TestbedOptions::new(Profile::Production, Sompi(1_000 * SOMPI_PER_KAS));
+    options.pruning_depth = 600;
+    let work = async |testbed: &mut Testbed| {
+        let fleet = &mut testbed.fleet;
+        write_manifests(fleet)?;
+        lose_all_databases(fleet).await?;
+        let mut job = Job::start(fleet, Some("1s"))?;
+        while job.log.matches("the first backup waits").count() < 2 && !job.log.contains("igra recover") {
+            job.until("the last backup has failed").await?;
+        }
+        Ok(job.log)
+    };
+
+    let log = Testbed::run(&options, pending(), work).await.unwrap().unwrap();
+
+    assert!(!log.contains("igra recover"), "{log}");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "takes a minute; cargo xtask test --only long-tests"]
 async fn a_token_that_stops_working_shows_long_before_the_next_backup() {
     let options = TestbedOptions::new(Profile::Production, Sompi(1_000 * SOMPI_PER_KAS));
