@@ -1,8 +1,8 @@
 //! Asks members how they see their group, for a backup, a recovery or a move.
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result};
 use futures::future::join_all;
-use igra_api::{GroupAnswer, MemberState, routes};
+use igra_api::{GroupAnswer, MemberState, Refusal, routes};
 use igra_core::{HistoryView, SignedPolicyView};
 
 use crate::{
@@ -25,7 +25,7 @@ pub async fn of_each(signers: &mut [Signer]) -> Vec<GroupAnswer> {
 /// Drops the signers that do not answer. Fails if none does, or if one is too old.
 pub async fn of_those_who_answer(signers: &mut Vec<Signer>, progress: &Progress) -> Result<Vec<GroupAnswer>> {
     let answers = join_all(signers.iter_mut().map(of)).await;
-    let mut views = Vec::new();
+    let (mut views, mut causes) = (Vec::new(), Vec::new());
     for (signer, answer) in std::mem::take(signers).into_iter().zip(answers) {
         match answer {
             Ok(view) => {
@@ -34,11 +34,18 @@ pub async fn of_those_who_answer(signers: &mut Vec<Signer>, progress: &Progress)
                 signers.push(signer);
             }
             Err(error) => {
-                progress.warn(format!("continuing without {}: {}", signer.member, in_words(&error)))
+                progress.warn(format!("continuing without {}: {}", signer.member, in_words(&error)));
+                causes.push(error);
             }
         }
     }
-    ensure!(!views.is_empty(), "no member responds: `igra status` shows why");
+    if views.is_empty() {
+        // A member that is down must not hide why the others refuse.
+        let cause = causes.into_iter().max_by_key(|error| error.is::<Refusal>());
+        return Err(cause
+            .context("this cluster runs no member")?
+            .context("the request failed at every member"));
+    }
     Ok(views)
 }
 

@@ -3,11 +3,13 @@
 use std::{future::pending, net::SocketAddr, time::Duration};
 
 use anyhow::{Context, Result, ensure};
+use igra_api::ErrorCode;
 use prometheus::{Registry, register_int_counter_with_registry, register_int_gauge_with_registry};
 use tokio::time::{Instant, sleep, timeout};
 
 use super::{Attempt, Job, LONGEST_RUN};
 use crate::{
+    connect::is_refusal,
     jobs::{health, run::Sigterm},
     terminal::{Progress, in_words, now},
 };
@@ -50,7 +52,7 @@ async fn repeat(interval: Duration, listen: Option<SocketAddr>, job: &Job) -> Re
         let mut attempt = Attempt::default();
         let result =
             timeout(LONGEST_RUN, job.back_up(&mut attempt)).await.context("it took too long").flatten();
-        let cause = result.err().map(|error| format!("the last backup has failed: {}", in_words(&error)));
+        let cause = result.err().map(|error| describe(&error));
         if let Some(cause) = &cause {
             Progress::new().warn(cause);
             failed.inc();
@@ -73,6 +75,16 @@ async fn repeat(interval: Duration, listen: Option<SocketAddr>, job: &Job) -> Re
             allowance.spend(Instant::now());
         }
     }
+}
+
+fn describe(error: &anyhow::Error) -> String {
+    let cause = match is_refusal(error, ErrorCode::Unauthorized) {
+        true => {
+            "the members reject its token. For `spec.backup`, run: igra token companion backup".to_owned()
+        }
+        false => in_words(error),
+    };
+    format!("the last backup has failed: {cause}")
 }
 
 impl Allowance {

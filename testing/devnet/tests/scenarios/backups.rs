@@ -74,8 +74,9 @@ async fn members_without_a_backup_are_not_told_to_recover_from_one() {
 async fn a_token_that_stops_working_shows_long_before_the_next_backup() {
     let options = TestbedOptions::new(Profile::Production, Sompi(1_000 * SOMPI_PER_KAS));
     let work = async |testbed: &mut Testbed| {
-        let fleet = &testbed.fleet;
+        let fleet = &mut testbed.fleet;
         write_manifests(fleet)?;
+        fleet.signers[2].kill().await?;
         let mut job = Job::start(fleet, Some("1h"))?;
         job.until(SAVED).await?;
         for signer in &fleet.signers {
@@ -93,7 +94,7 @@ async fn a_token_that_stops_working_shows_long_before_the_next_backup() {
 
     let log = Testbed::run(&options, pending(), work).await.unwrap().unwrap();
 
-    assert!(log.contains("token"), "{log}");
+    assert!(log.lines().last().unwrap().contains("igra token companion backup"), "{log}");
 }
 
 async fn lose_all_databases(fleet: &mut Fleet) -> Result<()> {
