@@ -20,6 +20,8 @@ use crate::{
 pub const QUESTION: &str = "Have the owners told you that this is their newest policy?";
 
 const EVERY: Duration = Duration::from_secs(2);
+/// For so long, errors are those of a pod that starts, and their advice would mislead.
+const USUAL_START: Duration = Duration::from_secs(60);
 /// Parts of those refusals of a member that waiting does not end.
 const LASTING: [&str; 2] = ["is not pinned to owners", "cannot read the policy"];
 
@@ -44,7 +46,10 @@ impl Order<'_> {
             if began.elapsed() > self.timeout || is_lasting || exec::is_forbidden(&error) {
                 bail!("{member}: {}", in_words(&error));
             }
-            progress.doing(format!("{member}: {}", in_words(&error)));
+            progress.doing(match began.elapsed() < USUAL_START {
+                true => format!("waiting for {member} to start, get the policy and read the chain"),
+                false => format!("still waiting for {member}: {}", in_words(&error)),
+            });
             tokio::time::sleep(EVERY).await;
         }
         progress.done(format!("the policy is confirmed at {member}"));

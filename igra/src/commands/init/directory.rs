@@ -169,16 +169,18 @@ impl Init {
         let (policy, is_simnet) = (path.join(POLICY_FILE), self.network() == Network::Simnet);
         let (policy, keys) = (policy.display(), self.backup.display());
         let recipient = if is_simnet { SHOP.0 } else { "ADDRESS" };
+        // A new Kaspa node takes hours to sync.
+        let timeout = if is_simnet { "10m" } else { "24h" };
         let steps = [
             Some(format!("Move the key backups in {keys} to safe offline locations.")),
             (!has_faucet || has_owners).then(|| format!("Add your recipients and limits to {policy}.")),
             has_owners.then(|| format!("Each owner signs the policy:\n   igra policy sign {policy} --key KEY")),
             Some(format!("Read the files in {dir}, and apply them:\n   kubectl apply -k {dir}")),
             has_owners
-                .then(|| format!("Tell the new members that this is the newest policy:\n   igra policy confirm {policy} --group {name}")),
+                .then(|| format!("Tell the new members that this is the newest policy:\n   igra policy confirm {policy} --group {name} --timeout {timeout}")),
             Some(format!(
                 "Wait for the members, and for their Kaspa nodes:\n   kubectl wait signergroup {name} -n \
-                 {namespace} --for=condition=Ready --timeout 10m"
+                 {namespace} --for=condition=Ready --timeout {timeout}"
             )),
             (!is_simnet).then(|| format!("See what is missing for production:\n   igra check {name}")),
             (!has_faucet).then(|| "Only then, send a small amount to the group's address.".to_owned()),

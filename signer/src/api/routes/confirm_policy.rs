@@ -47,8 +47,8 @@ fn refusal(outcome: Result<(), Ignored>) -> Option<ApiError> {
         }
         Ignored::NotFollowed => {
             "this member has not read the wallet from its Kaspa node yet, so it cannot tell whether its \
-             database is outdated: try again. If the previous policy allows none of the member's Kaspa \
-             nodes, end the timelock with --end-delay"
+             database is outdated: wait until the node is synced. Only if a previous policy allows none of the \
+             member's Kaspa nodes, end the timelock with --end-delay"
         }
         Ignored::Stopped => {
             "this member cannot read the policy: upgrade the member, or have the owners sign another policy"
