@@ -5,7 +5,6 @@ use std::{collections::BTreeSet, path::PathBuf};
 use anyhow::{Result, ensure};
 use clap::Args;
 use igra_api::GroupAnswer;
-use igra_config::PolicyFile;
 use igra_crds::convert::group_of;
 use igra_group::GroupId;
 
@@ -26,7 +25,7 @@ pub struct PayerFlags {
     /// The source in the policy under which you request the payment [default: the only source]
     #[arg(long, value_name = "NAME")]
     source: Option<String>,
-    /// Without Kubernetes: the signers' policy.yaml
+    /// Without Kubernetes: the GroupPolicy's manifest, or a signer's policy.yaml
     #[arg(long, value_name = "FILE", requires = "direct")]
     policy: Option<PathBuf>,
     #[command(flatten)]
@@ -60,19 +59,16 @@ impl PayerFlags {
     /// Fails with only a connection file, which does not know the policy's other sources and approvers.
     pub fn check_has_policy(&self, work: &str) -> Result<()> {
         let has_policy = self.policy.is_some() || self.target.urls.connection.is_none();
-        ensure!(has_policy, "{work} needs the whole policy: add --policy with the signers' policy.yaml");
+        ensure!(has_policy, "{work} needs the whole policy: add --policy with the group's policy.yaml");
         Ok(())
     }
 
     pub async fn open(&self) -> Result<Payer> {
         let mut payer = match (&self.policy, &self.target.urls.connection) {
-            (Some(file), _) => {
-                self.at_urls(Rules { name: file.display().to_string(), policy: PolicyFile::load(file)? })
-                    .await?
-            }
+            (Some(file), _) => self.at_urls(Rules::of_file(file)?).await?,
             (None, Some(connection)) => self.at_urls(Rules::of_connection(connection)?).await?,
             (None, None) if self.target.urls.are_given() => {
-                anyhow::bail!("--url needs --policy with the signers' policy.yaml")
+                anyhow::bail!("--url needs --policy with the group's policy.yaml")
             }
             (None, None) => self.on_kubernetes().await?,
         };

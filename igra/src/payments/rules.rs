@@ -1,6 +1,8 @@
 //! Compares payments with the rules of a policy before they are sent, so that a mistake is found at once and in all
 //! lines of a list. The signers check everything again.
 
+use std::path::Path;
+
 use anyhow::{Result, bail};
 use igra_config::{ApiSource, PolicyFile, VolumeRule};
 use igra_crds::{
@@ -11,7 +13,7 @@ use igra_group::{ReserveRule, Sompi};
 use igra_tx::SMALLEST_PAYMENT;
 use serde_json::json;
 
-use crate::connect::connection::Connection;
+use crate::{connect::connection::Connection, policy::Document};
 
 /// A policy from a GroupPolicy or from a file.
 pub struct Rules {
@@ -24,6 +26,15 @@ impl Rules {
     /// Members keep paying while the operator refuses a change of their policy, so a mistake in it is no error here.
     pub fn of_resource(name: &str, spec: &GroupPolicySpec) -> Self {
         Self { name: name.to_owned(), policy: readable_rules(spec, None, &mut Problems::default()) }
+    }
+
+    /// Reads a GroupPolicy, or a signer's policy file, which may be signed.
+    pub fn of_file(file: &Path) -> Result<Self> {
+        let policy = match Document::read(file)? {
+            Document::Rules(rules) | Document::Resource { rules, .. } => rules,
+            Document::Signed(signed) => signed.rules(file)?,
+        };
+        Ok(Self { name: file.display().to_string(), policy })
     }
 
     /// A connection file knows its source and its key. Only the members can say what the policy forbids.
@@ -121,6 +132,16 @@ impl Rules {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_group_policy_that_init_writes_serves_as_a_file_of_rules() {
+        let file = concat!(env!("CARGO_MANIFEST_DIR"), "/../manifests/samples/production/policy.yaml");
+
+        let rules = Rules::of_file(file.as_ref()).unwrap();
+
+        assert!(rules.has_source("desk"));
+        assert!(rules.refusal("stranger", SMALLEST_PAYMENT).unwrap().contains("destinations.allow"));
+    }
 
     #[test]
     fn a_listed_reserve_has_no_maximum_and_a_former_one_is_not_paid() {
