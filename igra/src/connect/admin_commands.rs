@@ -66,7 +66,8 @@ impl Failures {
         if refusals().any(|refused| refused.status == 403) {
             "If the group has owners, this command needs a key that the policy lists under \
              `administrators`: see --sign-with of `igra cancel` and `igra resume`. Without owners, the \
-             command needs an admin token: `igra access --admin` creates it, and --url NAME=URL sends it"
+             command needs an admin token: `igra access --admin` creates it, `igra token add --admin` \
+             registers it, and --url NAME=URL sends it"
         } else if refusals().any(|refused| matches!(refused.status, 400 | 401)) {
             "Fix the cause that is shown above"
         } else {

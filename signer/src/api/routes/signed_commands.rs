@@ -129,7 +129,7 @@ fn has_signed(person: &Approver, hash: &[u8; 32], signature: &[u8; 64]) -> bool 
 
 fn not_an_administrator(person: &Approver, more: &str) -> ApiError {
     forbidden(format!(
-        "{} is not among the policy's `administrators`{more}. Policy administrators count only in a \
+        "{} is not among the policy's `administrators` in force{more}. That field counts only in a \
          confirmed policy that the owners signed, and new administrators only after its timelock",
         person.name
     ))

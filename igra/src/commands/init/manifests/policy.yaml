@@ -24,5 +24,5 @@ spec:
   - {amount: "50", wait: 1h}
   # Guardians can veto a payment, and freeze the group.
   guardians: ["APPROVER_NAME"]
-  # Administrators can cancel a payment, and resume the group after a halt.
+  # If owners sign this policy, administrators can cancel a payment, and resume the group after a halt.
   administrators: ["APPROVER_NAME"]
