@@ -83,8 +83,8 @@ impl Status {
         match self.output {
             Output::Json => println!("{}", as_json(&cluster, &group, &inside)),
             Output::Text => {
-                let is_halted = inside.as_ref().is_ok_and(|inside| inside.seen.halt.is_some());
-                print_group(&cluster, &group, &status, is_halted);
+                let stop = inside.as_ref().ok().and_then(|inside| stop_at(&inside.seen));
+                print_group(&cluster, &group, &status, stop);
                 if let Ok(inside) = &inside {
                     print_money(inside);
                     print_holds(&inside.seen);
@@ -152,7 +152,13 @@ async fn look_inside(signers: &mut [Signer]) -> Result<Inside> {
     Ok(Inside { seen, waiting, more: !saw_all || keys.len() > MAX_SHOWN, last_backup })
 }
 
-fn print_group(cluster: &Cluster, group: &SignerGroup, status: &SignerGroupStatus, is_halted: bool) {
+/// The SignerGroup's status learns of a halt or a freeze some seconds later than a member.
+fn stop_at(seen: &GroupAnswer) -> Option<&'static str> {
+    let is_frozen = seen.stops.iter().any(|stop| matches!(stop.ruling.says, Says::Stop { event: None, .. }));
+    seen.halt.as_ref().map(|_| "a member is halted").or(is_frozen.then_some("a member is frozen"))
+}
+
+fn print_group(cluster: &Cluster, group: &SignerGroup, status: &SignerGroupStatus, stop: Option<&str>) {
     let name = group.metadata.name.as_deref().unwrap_or_default();
     let threshold = status.threshold.as_deref().unwrap_or("?");
     let network = wallet::network(group.spec.network);
@@ -161,12 +167,10 @@ fn print_group(cluster: &Cluster, group: &SignerGroup, status: &SignerGroupStatu
     let troubles = troubles_beside_members(status);
     let has_warnings = !troubles.is_empty() || status.members.iter().any(|member| member.message.is_some());
     match condition(ConditionType::Ready) {
-        // The status learns of a halt some seconds later.
-        Some(ready) if ready.status == "True" && is_halted => println!("state    a member is halted"),
-        Some(ready) if ready.status == "True" && has_warnings => {
-            println!("state    ready, but see the warnings below")
+        Some(ready) if ready.status == "True" => {
+            let ready = if has_warnings { "ready, but see the warnings below" } else { "ready" };
+            println!("state    {}", stop.unwrap_or(ready));
         }
-        Some(ready) if ready.status == "True" => println!("state    ready"),
         Some(ready) => println!("state    not ready: {}", ready.message),
         None => println!("state    the operator has not reconciled this group yet"),
     }

@@ -48,6 +48,8 @@ async fn play(shell: &Shell<'_>, payee: &str) -> Result<String> {
     }
     let freeze: Value =
         serde_json::from_str(&shell.run("igra freeze --group fund --reason stolen --output json").await?)?;
+    let status = shell.run("igra status fund").await?;
+    ensure!(!status.contains("state    ready"), "{status}");
     // Without an answer to its question, the command only shows the newest backup.
     prints(shell, &format!("{RECOVER} < /dev/null"), &["stolen", "Its timelock restarts"]).await?;
 
