@@ -43,8 +43,9 @@ impl Contact {
     pub async fn open(target: &Target, file: &GroupFile) -> Result<Self> {
         let known = file.config.as_deref().map(group_file::read).transpose()?.map(|(group, _)| group);
         if target.urls.are_given() {
-            let group = known
-                .context("--url needs --config with the group's SignerGroup, or a member's config.yaml")?;
+            let group = known.context(
+                "without a cluster, add --config with the group's SignerGroup, or a member's config.yaml",
+            )?;
             let signers = target.urls.signers(&target.urls.token()?).await;
             return Ok(Self { group, signers, access: target.urls.access() });
         }

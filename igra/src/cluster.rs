@@ -76,7 +76,7 @@ impl ClusterFlags {
         <[_; 1]>::try_from(self.groups(name).await?).map(|[only]| only).map_err(|several| {
             let places = Vec::from_iter(several.iter().map(place)).join(", ");
             anyhow::anyhow!(
-                "found several groups, so specify one by name (and with --namespace if necessary): {places}"
+                "found several groups, so specify one with --group (and with --namespace if necessary): {places}"
             )
         })
     }

@@ -221,7 +221,10 @@ class Exchange:
         if through < (needed := max(paused_until, time.time() - LONGEST_LAG_SECONDS)):
             raise ValueError(f"withdrawals are paused until `run` has booked the feed up to {time.ctime(needed)}")
         if unknown := self._row(UNKNOWN_PAYMENT):
-            raise ValueError(f"withdrawals are paused, because {unknown['key']} matches no withdrawal: assign it")
+            raise ValueError(
+                f"withdrawals are paused, because {unknown['key']} matches no withdrawal: find out whose it is, and "
+                f"run `assign {unknown['key']} CUSTOMER`. For a payment of your own, leave out CUSTOMER"
+            )
 
     def require_no_pause(self) -> None:
         causes, through = self._row("SELECT group_concat(cause, ' and '), min(booked_through) FROM pauses")

@@ -107,8 +107,8 @@ The group has not been created yet: {lacks} more of its owners must sign its pol
 
 Next:
 1. Each approver other than you runs: igra access --name NAME --config {}
-2. Add the rules and the approvers to {file}.
-   Set `administrators` too; otherwise cancelling and resuming require kubectl exec.
+2. Complete the rules and the approvers in {file}.
+   Without `administrators`, cancelling and resuming require kubectl exec.
    The owners must sign every later change.
 3. Each owner runs: igra policy sign {file} --key KEY
 4. Run this command again.",

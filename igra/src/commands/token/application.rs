@@ -117,6 +117,8 @@ impl Application {
         tokens.write().await?;
         unfinished.persist(file).with_context(failed)?;
         progress.done(format!("{} has the credentials of {name} for {}", file.display(), connection.address));
+        let urls = Vec::from_iter(connection.members.iter().map(|member| member.url.as_str()));
+        progress.done(format!("its URLs are {}; --url sets others", urls.join(", ")));
         if let Some((key, source)) = connection.key()?.zip(connection.source) {
             progress.done(format!(
                 "add this entry to the policy's `approvers`, and {name} to those of the source {source}:"
