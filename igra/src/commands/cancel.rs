@@ -10,7 +10,7 @@ use igra_tx::ProposalKind;
 use crate::{
     connect::{Failures, Signer, Target, admin_commands, binding, group_view, is_refusal},
     keys::{Credentials, KeyFile},
-    payments::{Payment, is_done, known_sources, lookup::Which, transaction_of},
+    payments::{Payment, is_done, known_sources, lookup::Which, replacements::arguments_for, transaction_of},
     terminal::{Output, Progress, confirm},
 };
 
@@ -65,8 +65,8 @@ impl Cancel {
                 if other.events().any(|event| event.is_known() && event.state != SessionState::Void) {
                     progress.warn(format!(
                         "the source {source} has the id {id}, and this cancel does not affect that \
-                         request. See igra why {id} --source \
-                         {source}"
+                         request. See igra why {}",
+                        arguments_for(source, id)
                     ));
                 }
             }

@@ -249,3 +249,29 @@ pub async fn known_sources(signers: &mut [Signer]) -> Result<BTreeSet<String>> {
         .map(|name| name.0)
         .collect())
 }
+
+#[cfg(test)]
+mod tests {
+    use clap::{Command, FromArgMatches};
+
+    use super::*;
+    use crate::payments::replacements::arguments_for;
+
+    #[test]
+    fn advised_arguments_reach_the_command_as_the_id_and_never_as_a_key() {
+        let key = "5e".repeat(32);
+        for id in ["rent", "--yes", "$(echo other)", "a'b c;d", &key, &format!("0x{key}")] {
+            let script = format!("printf '%s\\n' cancel {}", arguments_for("desk", id));
+            let words = std::process::Command::new("sh").args(["-c", &script]).output().unwrap().stdout;
+
+            let command = Which::augment_args(Command::new("cancel"));
+            let matches = command.try_get_matches_from(String::from_utf8(words).unwrap().lines()).unwrap();
+
+            let which = Which::from_arg_matches(&matches).unwrap();
+            assert_eq!(
+                (which.payment.as_str(), which.source.as_deref(), which.as_key()),
+                (id, Some("desk"), None)
+            );
+        }
+    }
+}

@@ -98,8 +98,8 @@ impl Replacement {
                 summary(event)
             ),
             Some(_) => format!(
-                "Its replacement {id} may still be paid, so do not pay it again: see igra why {} --source {source}",
-                shell_word(&id)
+                "Its replacement {id} may still be paid, so do not pay it again: see igra why {}",
+                arguments_for(source, &id)
             ),
             None => format!(
                 "{}If the payment is still due and was not made under another id, this command pays it only \
@@ -116,6 +116,13 @@ impl Replacement {
 }
 
 /// A requester chooses the id, and somebody else pastes the command.
+/// The last arguments of an advised `igra why` or `igra cancel`. Whoever sent the request chose its id, so neither the
+/// shell nor the command may take it for anything else.
+pub fn arguments_for(source: &str, id: &str) -> String {
+    let end_of_flags = if id.starts_with('-') { "-- " } else { "" };
+    format!("--source {} --id {end_of_flags}{}", shell_word(source), shell_word(id))
+}
+
 fn shell_word(text: &str) -> String {
     match text.chars().all(|letter| letter.is_ascii_alphanumeric() || "-_./:".contains(letter)) {
         true => text.to_owned(),

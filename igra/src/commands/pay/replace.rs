@@ -15,7 +15,7 @@ use crate::{
     members::replies::check_separate,
     payments::{
         Payer, is_done, known_ids, known_sources,
-        replacements::{Replacement, id_after, ids_before},
+        replacements::{Replacement, arguments_for, id_after, ids_before},
         transaction_of,
     },
     terminal::{Progress, confirm, in_words},
@@ -29,8 +29,8 @@ pub async fn void(payer: &mut Payer, target: &Target, old: &str, timeout: Durati
         let events = known_ids::ask_all(payer, &other, old).await?;
         ensure!(
             events.iter().all(|event| event.state == SessionState::Void),
-            "the source {other} also has a request with the id {old}, which is not void: see igra why \
-             {old} --source {other}"
+            "the source {other} also has a request with the id {old}, which is not void: see igra why {}",
+            arguments_for(&other, old)
         );
         let elsewhere = Replacement::of(&other, old).find(payer.wallet.network, &mut payer.signers).await;
         ensure!(
@@ -46,7 +46,11 @@ pub async fn void(payer: &mut Payer, target: &Target, old: &str, timeout: Durati
     ensure!(
         !events.is_empty(),
         "no member knows a request {old} from the source {source}. If the id is right, first run: igra \
-         cancel {old} --source {source} --reason REASON"
+         cancel {}--reason REASON {}",
+        String::from_iter(
+            payer.namespace.iter().map(|it| format!("--group {} --namespace {it} ", payer.group))
+        ),
+        arguments_for(&source, old)
     );
     let witnesses = payer.witnesses().await;
     if witnesses > 1 {
