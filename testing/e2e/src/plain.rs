@@ -60,6 +60,7 @@ pub async fn comes_back_from_a_locked_bucket(stage: &Stage) -> Result<String> {
     stage.with_more_blocks(recovers_with_keys_older_than_its_owners(shell)).await?;
     stage.with_more_blocks(wraps_key_files(shell, &pay("fourth --key cy.key"))).await?;
     shell.has_coins(shop, 4).await?;
+    stage.with_more_blocks(replaces_secrets_older_than_its_owners(shell)).await?;
     shell.lose_namespace().await?;
     Ok("backed up over a private CA and without bulk deletes; recovered, pinned and wrapped from key files"
         .to_owned())
@@ -122,11 +123,7 @@ async fn recovers_with_keys_older_than_its_owners(shell: &Shell<'_>) -> Result<S
     shell.refused(&format!("{recover} --policy unsigned.yaml < /dev/null"), "will control the funds").await?;
     let told = shell.run(&format!("{recover} --policy unsigned.yaml --yes")).await?;
     ensure!(told.contains("Give the group its owners again"), "{told}");
-
-    // The newer key backups turn up, but the Secrets take precedence over them.
-    shell.run("kubectl apply -f policy.yaml").await?;
-    shell.refused("igra recover plain --from copy --keys . --yes", "delete secret plain-alpha").await?;
-    shell.run("kubectl apply -f unsigned.yaml").await
+    Ok(told)
 }
 
 async fn wraps_key_files(shell: &Shell<'_>, pay: &str) -> Result<String> {
@@ -140,6 +137,22 @@ async fn wraps_key_files(shell: &Shell<'_>, pay: &str) -> Result<String> {
     transit::all_are_wrapped(shell, MEMBERS.len()).await?;
     shell.fleet().await?.condition("KeysWrapped", "True", 60).await?;
     shell.run(pay).await
+}
+
+/// The newer key backups turn up while the members run with the old keys.
+async fn replaces_secrets_older_than_its_owners(shell: &Shell<'_>) -> Result<String> {
+    let recover = "igra recover plain --from copy --keys . --yes --timeout 5m";
+    let delete = |member| format!("kubectl delete secret/plain-{member} pod/plain-{member}-0 -n plain");
+    shell.run("kubectl apply -f policy.yaml").await?;
+    shell.refused(recover, &delete("alpha")).await?;
+    for member in MEMBERS {
+        let confirm =
+            format!("kubectl annotate secret plain-{member} -n plain igra.dev/confirm-delete=plain-{member}");
+        shell.run(&format!("{confirm}; {}", delete(member))).await?;
+    }
+    let told = shell.run(&format!("{recover} --without-vault")).await?;
+    shell.fleet().await?.condition("OwnersRequired", "True", 60).await?;
+    Ok(told)
 }
 
 /// Writes the policy and the group into `all.yaml`, as `kustomize build` would, and applies it.

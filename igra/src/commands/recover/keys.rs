@@ -117,6 +117,8 @@ impl KeyBackups {
         for (member, local) in group.spec.members.iter().filter_map(|it| Some((it, it.local.as_ref()?))) {
             let (name, secret) = (&member.name, &local.key_secret_ref.name);
             let names = Names { namespace: &cluster.namespace, group: &group_name, member: name };
+            let has_its_keys =
+                |it: &Backup| it.public_key == member.public_key && it.transport_id == member.transport_id;
             let (pin, copy) = match (
                 member::find(cluster, secret).await?,
                 self.backups.iter().find(|it| it.member == *name),
@@ -136,11 +138,12 @@ impl KeyBackups {
                     let pin = found.public_key.map_or(owners, |_| found.owners);
                     let is_old = pin.is_none() && owners.is_some();
                     // The Secret may be the last copy, unless the key backup opens.
-                    if let Some(backup) = backup.filter(|it| is_old && it.public_key == member.public_key) {
+                    if let Some(backup) = backup.filter(|it| is_old && has_its_keys(it)) {
                         ensure!(
                             member::open(backup, passphrase)?.signing().owners() != owners,
-                            "the Secret {secret} predates the owners, but your key backup of {name} is current. Run \
-                             `kubectl delete secret {secret} -n {}`, and then this command again",
+                            "the Secret {secret} predates the owners, but your key backup of {name} is current. In \
+                             the cluster that you recover into, run `kubectl delete secret/{secret} \
+                             pod/{group_name}-{name}-0 -n {} --ignore-not-found`, and then this command again",
                             cluster.namespace
                         );
                     }
@@ -149,8 +152,7 @@ impl KeyBackups {
                 (None, Some(backup)) => {
                     let shown = format!("the key backup of {name} in {}", self.folder.display());
                     ensure!(
-                        (&backup.public_key, &backup.transport_id)
-                            == (&member.public_key, &member.transport_id),
+                        has_its_keys(backup),
                         "{shown} does not match that member's keys in the SignerGroup"
                     );
                     let vault = wrapping.choose(names, backup.wrapped || local.vault.is_some())?;
