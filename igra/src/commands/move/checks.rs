@@ -159,7 +159,8 @@ pub async fn warnings(groups: (&ClusterGroup, &ClusterGroup), old: &[GroupAnswer
     }
     warnings.push(
         "if customers have deposit addresses, a move changes all of them. Give out the new group's \
-         addresses, and keep the old group and its forwarder running: see docs/reference/deposits.md#limits"
+         addresses, and keep the old group and its forwarder running: see \
+         docs/guides/replace-a-member.md#after-the-move"
             .to_owned(),
     );
     Ok(warnings)
