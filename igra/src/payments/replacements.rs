@@ -99,7 +99,7 @@ impl Replacement {
             ),
             Some(_) => format!(
                 "Its replacement {id} may still be paid, so do not pay it again: see igra why {}",
-                arguments_for(source, &id)
+                arguments_for(&self.source, &id)
             ),
             None => format!(
                 "{}If the payment is still due and was not made under another id, this command pays it only \
