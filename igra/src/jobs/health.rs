@@ -42,13 +42,19 @@ pub trait Kind: Copy + Ord + 'static {
     fn effect(self) -> &'static str;
 }
 
+/// What the probes of a job report.
+pub struct Probes {
+    pub failure: Failure,
+    /// Why a part of the work fails, while the job stays ready.
+    warning: Failure,
+}
+
 pub struct Troubles<K> {
     /// The cause of each present trouble.
     causes: BTreeMap<K, String>,
     /// The last cause that the log shows, and since when.
     logged: BTreeMap<K, (Option<String>, Instant)>,
-    failure: Failure,
-    warning: Failure,
+    probes: Probes,
     gauge: IntGaugeVec,
 }
 
@@ -60,15 +66,23 @@ pub struct Course {
     lines: DefaultDirectRateLimiter,
 }
 
+impl Probes {
+    /// Reports the first trouble that pauses the job, and the first that does not.
+    pub fn show<'a, K: Kind>(&self, causes: impl Iterator<Item = (&'a K, &'a String)> + Clone) {
+        for (pauses, shown) in [(true, &self.failure), (false, &self.warning)] {
+            let first = causes.clone().find(|(kind, _)| kind.pauses() == pauses);
+            shown.send_replace(first.map(|(kind, cause)| format!("{}: {cause}", kind.effect())));
+        }
+    }
+}
+
 impl<K: Kind> Troubles<K> {
     /// Serves the probes and the registry, to which it adds a gauge for each kind.
     pub async fn serve(listen: Option<SocketAddr>, registry: &Registry, gauge: Opts) -> Result<Self> {
-        let warning = Failure::default();
         let troubles = Self {
             causes: K::ALL.iter().take(1).map(|kind| (*kind, STARTING.to_owned())).collect(),
             logged: BTreeMap::new(),
-            failure: serve_with_warning(listen, registry.clone(), STARTING, warning.clone()).await?,
-            warning,
+            probes: serve(listen, registry.clone(), STARTING).await?,
             gauge: register_int_gauge_vec_with_registry!(gauge, &["kind"], registry)?,
         };
         troubles.show();
@@ -79,10 +93,7 @@ impl<K: Kind> Troubles<K> {
     pub fn note(&mut self, kind: K, cause: Option<String>) {
         self.causes.remove(&kind);
         self.causes.extend(cause.clone().map(|cause| (kind, cause)));
-        for (pauses, shown) in [(true, &self.failure), (false, &self.warning)] {
-            let first = self.causes.iter().find(|(kind, _)| kind.pauses() == pauses);
-            shown.send_replace(first.map(|(kind, cause)| format!("{}: {cause}", kind.effect())));
-        }
+        self.probes.show(self.causes.iter());
         self.show();
         self.log(kind, cause);
     }
@@ -130,23 +141,10 @@ impl Course {
 ///
 /// The server shares the command's only thread, and each of the command's waits has a timeout. So a response shows that the
 /// command is alive.
-pub async fn serve(
-    listen: Option<SocketAddr>,
-    registry: Registry,
-    starting: &'static str,
-) -> Result<Failure> {
-    serve_with_warning(listen, registry, starting, Failure::default()).await
-}
-
-/// The same for a job that stays ready while a part of its work fails. `/health` shows that failure as a warning.
-async fn serve_with_warning(
-    listen: Option<SocketAddr>,
-    registry: Registry,
-    starting: &'static str,
-    warning: Failure,
-) -> Result<Failure> {
-    let failure = Failure::new(Some(starting.to_owned()));
-    let Some(address) = listen else { return Ok(failure) };
+pub async fn serve(listen: Option<SocketAddr>, registry: Registry, starting: &'static str) -> Result<Probes> {
+    let (failure, warning) = (Failure::new(Some(starting.to_owned())), Failure::default());
+    let probes = Probes { failure: failure.clone(), warning: warning.clone() };
+    let Some(address) = listen else { return Ok(probes) };
     let listener =
         TcpListener::bind(address).await.with_context(|| format!("could not listen on {address}"))?;
     let metrics = async move || TextEncoder::new().encode_to_string(&registry.gather()).unwrap_or_default();
@@ -155,9 +153,9 @@ async fn serve_with_warning(
         .route("/health", get(move |state: State<Failure>| health(state, starting, warning.borrow().clone())))
         .route("/health/live", get(async || "ok\n"))
         .route("/health/ready", get(ready))
-        .with_state(failure.clone());
+        .with_state(failure);
     tokio::spawn(axum::serve(listener, routes).into_future());
-    Ok(failure)
+    Ok(probes)
 }
 
 async fn health(
@@ -198,7 +196,7 @@ mod tests {
     #[tokio::test]
     async fn the_operators_client_reads_the_cause_until_it_is_cleared() {
         let address = igra_ports::free_port().unwrap();
-        let failure = serve(Some(address), Registry::new(), "starting").await.unwrap();
+        let failure = serve(Some(address), Registry::new(), "starting").await.unwrap().failure;
         let mut client = Client::at(format!("http://{address}").parse().unwrap());
 
         assert_eq!(client.call(routes::HEALTH, &()).await.unwrap().checks[0].status, CheckStatus::Warn);

@@ -12,7 +12,7 @@ use super::{
     scan::Scanner,
     state::{Pending, State, Waits},
 };
-use crate::jobs::health::{self, Course, Failure, Kind};
+use crate::jobs::health::{self, Course, Kind, Probes};
 
 /// With any but `Validator`, `Member` and `Unconfirmed`, nothing is delivered.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -42,7 +42,7 @@ const PAUSED: &str = "deliveries are paused";
 
 pub struct Admin {
     troubles: BTreeMap<Trouble, Course>,
-    failure: Failure,
+    probes: Probes,
     trouble: IntGaugeVec,
     messages: IntGaugeVec,
     ended: IntCounterVec,
@@ -99,8 +99,7 @@ impl Admin {
             |name, help, label| register_int_gauge_vec_with_registry!(opts(name, help), &[label], registry);
         let ended = opts("ended_total", "Messages that the relayer has finished processing, by `result`.");
         Ok(Self {
-            failure: health::serve(listen, registry.clone(), "the origin chain has not been read yet")
-                .await?,
+            probes: health::serve(listen, registry.clone(), "the origin chain has not been read yet").await?,
             troubles: BTreeMap::new(),
             trouble: gauges("trouble", "1 while the relayer has a problem of this `kind`.", "kind")?,
             messages: gauges(
@@ -134,13 +133,7 @@ impl Admin {
     }
 
     pub fn show(&self, state: &State, scanner: &Scanner) {
-        let mut pausing = self.troubles.iter().filter(|(trouble, _)| trouble.pauses());
-        let cause = pausing.find_map(|(_, course)| course.cause.as_ref());
-        self.failure.send_replace(cause.map(|cause| format!("{PAUSED}: {cause}")));
-        for trouble in Trouble::ALL {
-            let is_present = self.troubles.get(trouble).is_some_and(|course| course.cause.is_some());
-            self.trouble.with_label_values(&[trouble.label()]).set(is_present.into());
-        }
+        self.show_troubles();
         for (waits, label) in WAITS {
             let count = state.messages.values().filter(|message| message.waits == waits).count();
             self.messages.with_label_values(&[label]).set(count as i64);
@@ -150,5 +143,42 @@ impl Admin {
         self.oldest.set(oldest.unwrap_or(0).cast_signed());
         self.behind.set(scanner.behind(state).cast_signed());
         self.head.set(scanner.head_time.cast_signed());
+    }
+
+    fn show_troubles(&self) {
+        self.probes
+            .show(self.troubles.iter().filter_map(|(kind, course)| Some((kind, course.cause.as_ref()?))));
+        for trouble in Trouble::ALL {
+            let is_present = self.troubles.get(trouble).is_some_and(|course| course.cause.is_some());
+            self.trouble.with_label_values(&[trouble.label()]).set(is_present.into());
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use igra_api::{CheckStatus, Client, routes};
+
+    use super::*;
+
+    #[tokio::test]
+    async fn every_trouble_shows_in_the_health_check_until_it_is_over() {
+        let address = igra_ports::free_port().unwrap();
+        let mut admin = Admin::start(Some(address)).await.unwrap();
+        let mut client = Client::at(format!("http://{address}").parse().unwrap());
+        let mut check = async |trouble, cause: Option<&str>| {
+            admin.note(trouble, cause.map(str::to_owned));
+            admin.show_troubles();
+            client.call(routes::HEALTH, &()).await.unwrap().checks.remove(0)
+        };
+
+        for &trouble in Trouble::ALL {
+            let (during, after) = (check(trouble, Some("no response")).await, check(trouble, None).await);
+
+            let delivers = [Trouble::Validator, Trouble::Member, Trouble::Unconfirmed].contains(&trouble);
+            assert_eq!(during.status, if delivers { CheckStatus::Warn } else { CheckStatus::Fail });
+            assert!(during.message.ends_with(": no response"), "{trouble:?}: {}", during.message);
+            assert_eq!(after.status, CheckStatus::Pass);
+        }
     }
 }
