@@ -2,6 +2,7 @@
 
 mod audit;
 mod changes;
+mod loss;
 mod repeat;
 mod reserves;
 pub mod source;
@@ -127,11 +128,12 @@ impl Job {
             let deliveries = signers.iter_mut().zip(&views);
             join_all(deliveries.map(|(signer, view)| deliver(&before.stops, signer, view, progress))).await;
         }
-        let all_look_new = views.iter().all(awaits_recovery);
+        let all_look_new = views.iter().all(loss::awaits_recovery);
         // Declared backups start by themselves wherever the SignerGroup is applied.
         if all_look_new && self.every.is_some() {
             // A backup of such members would make the next run take a new group for a lost one.
             ensure!(before.is_some(), "the first backup waits until a member is ready");
+            loss::check_is_evident(&views)?;
             bail!(
                 "every member may have lost its database, so the backups in {place} are left unchanged for `igra \
                  recover`. Run: igra recover {group} --from {}",
@@ -258,18 +260,6 @@ fn surplus(
     (keep.get() - 1..names.len()).filter(is_needless).map(move |at| &names[at])
 }
 
-/// Whether a member may know less than the newest backup. A backup of such members alone would hide a running timelock
-/// and the old halts from `igra recover`, and would claim to have all cancels until now.
-fn awaits_recovery(view: &GroupAnswer) -> bool {
-    let holds = [Hold::AwaitsRepeatedCancels, Hold::AfterRecovery];
-    let looks_new = view.quarantine.is_some()
-        || view.signed_policy.as_ref().is_some_and(|policy| !policy.confirmed)
-        || view.history().is_some_and(|history| !history.decided);
-    holds.iter().any(|hold| hold.is_only_halt_of(view))
-        || view.needs_confirmation()
-        || looks_new && !holds.iter().any(|hold| hold.was_lifted_at(view))
-}
-
 /// Gives a member the saved stops that it lacks. It refuses those that its policy has lifted.
 async fn deliver(saved: &[StopView], signer: &mut Signer, view: &GroupAnswer, progress: &Progress) {
     for stop in saved.iter().filter(|stop| view.stops.iter().all(|known| known.hash != stop.hash)) {
@@ -365,20 +355,6 @@ mod tests {
         let hours = |count: u64| Some(Duration::from_secs(count * 3_600));
 
         assert_eq!([None, hours(1), hours(1_000)].map(deleted), ["321", "31", "3"]);
-    }
-
-    #[test]
-    fn a_member_awaits_its_recovery_from_its_first_start_until_the_cancels_are_repeated() {
-        let awaits = |view| awaits_recovery(&group_view::sample(view));
-        let halt = |text| json!({"halt": {"cause": "own_key", "text": text, "since": 1}});
-        let hash = "11".repeat(32);
-        let policy = |confirmed| json!({"signedPolicy": {"owners": hash, "hash": hash, "serial": 1, "signedBy": [], "readable": true, "confirmed": confirmed}});
-
-        assert!(awaits(json!({"history": {"decided": false, "moved": false}})) && awaits(policy(false)));
-        assert!(awaits(halt(
-            "console: repeat the cancels and stops since the backup, and run igra recover again"
-        )));
-        assert!(!awaits(halt("console: maintenance")) && !awaits(policy(true)));
     }
 
     #[test]

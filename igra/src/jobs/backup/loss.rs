@@ -1,0 +1,71 @@
+//! Recognises members that may have lost their databases.
+
+use anyhow::{Result, bail};
+use igra_api::GroupAnswer;
+
+use crate::backup::Hold;
+
+const HOLDS: [Hold; 2] = [Hold::AwaitsRepeatedCancels, Hold::AfterRecovery];
+
+/// Whether a member may know less than the newest backup. A backup of such members alone would hide a running timelock
+/// and the old halts from `igra recover`, and would claim to have all cancels until now.
+pub(super) fn awaits_recovery(view: &GroupAnswer) -> bool {
+    shows_a_loss(view) || view.history().is_some_and(|history| !history.decided) && !was_recovered(view)
+}
+
+/// Fails if one of these members, which all await a recovery, may only be waiting for its Kaspa node.
+pub(super) fn check_is_evident(views: &[GroupAnswer]) -> Result<()> {
+    if let Some(view) = views.iter().find(|view| !shows_a_loss(view)) {
+        bail!("the backup waits until {} has read the chain from its Kaspa node", view.member);
+    }
+    Ok(())
+}
+
+fn shows_a_loss(view: &GroupAnswer) -> bool {
+    let looks_new =
+        view.quarantine.is_some() || view.signed_policy.as_ref().is_some_and(|policy| !policy.confirmed);
+    HOLDS.iter().any(|hold| hold.is_only_halt_of(view))
+        || view.needs_confirmation()
+        || looks_new && !was_recovered(view)
+}
+
+fn was_recovered(view: &GroupAnswer) -> bool {
+    HOLDS.iter().any(|hold| hold.was_lifted_at(view))
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::*;
+    use crate::connect::group_view;
+
+    #[test]
+    fn a_member_awaits_its_recovery_from_its_first_start_until_the_cancels_are_repeated() {
+        let awaits = |view| awaits_recovery(&group_view::sample(view));
+        let halt = |text| json!({"halt": {"cause": "own_key", "text": text, "since": 1}});
+
+        assert!(awaits(unread()) && awaits(policy(false)));
+        assert!(awaits(halt(
+            "console: repeat the cancels and stops since the backup, and run igra recover again"
+        )));
+        assert!(!awaits(halt("console: maintenance")) && !awaits(policy(true)));
+    }
+
+    #[test]
+    fn a_member_without_a_kaspa_node_is_no_reason_to_advise_a_recovery() {
+        let advises = |views: [Value; 2]| check_is_evident(&views.map(group_view::sample)).is_ok();
+
+        assert!(!advises([unread(), unread()]) && !advises([policy(false), unread()]));
+        assert!(advises([policy(false), policy(false)]));
+    }
+
+    fn unread() -> Value {
+        json!({"history": {"decided": false, "moved": false}})
+    }
+
+    fn policy(confirmed: bool) -> Value {
+        let hash = "11".repeat(32);
+        json!({"signedPolicy": {"owners": hash, "hash": hash, "serial": 1, "signedBy": [], "readable": true, "confirmed": confirmed}})
+    }
+}
