@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use anyhow::{Result, ensure};
+use anyhow::{Context, Result, ensure};
 use serde_json::{Value, json};
 
 use crate::{
@@ -142,14 +142,12 @@ async fn wraps_key_files(shell: &Shell<'_>, pay: &str) -> Result<String> {
 /// The newer key backups turn up while the members run with the old keys.
 async fn replaces_secrets_older_than_its_owners(shell: &Shell<'_>) -> Result<String> {
     let recover = "igra recover plain --from copy --keys . --yes --timeout 5m";
-    let delete = |member| format!("kubectl delete secret/plain-{member} pod/plain-{member}-0 -n plain");
-    shell.run("kubectl apply -f policy.yaml").await?;
-    shell.refused(recover, &delete("alpha")).await?;
-    for member in MEMBERS {
-        let confirm =
-            format!("kubectl annotate secret plain-{member} -n plain igra.dev/confirm-delete=plain-{member}");
-        shell.run(&format!("{confirm}; {}", delete(member))).await?;
-    }
+    shell.run("kubectl apply -f policy.yaml; mkdir some; cp plain-alpha.yaml plain-beta.yaml some").await?;
+    shell
+        .refused(&recover.replace("--keys .", "--keys some"), "the Secret plain-gamma predates them")
+        .await?;
+    let advice = shell.run(&format!("! {recover} 2>&1")).await?;
+    shell.run(advice.split('`').nth(1).with_context(|| format!("no command is advised: {advice}"))?).await?;
     let told = shell.run(&format!("{recover} --without-vault")).await?;
     shell.fleet().await?.condition("OwnersRequired", "True", 60).await?;
     Ok(told)

@@ -114,6 +114,7 @@ impl KeyBackups {
         wrapping: &Wrapping,
     ) -> Result<Restored> {
         let (mut restored, group_name) = (Restored::default(), group.name_any());
+        let mut deletions = Vec::new();
         for (member, local) in group.spec.members.iter().filter_map(|it| Some((it, it.local.as_ref()?))) {
             let (name, secret) = (&member.name, &local.key_secret_ref.name);
             let names = Names { namespace: &cluster.namespace, group: &group_name, member: name };
@@ -138,14 +139,11 @@ impl KeyBackups {
                     let pin = found.public_key.map_or(owners, |_| found.owners);
                     let is_old = pin.is_none() && owners.is_some();
                     // The Secret may be the last copy, unless the key backup opens.
-                    if let Some(backup) = backup.filter(|it| is_old && has_its_keys(it)) {
-                        ensure!(
-                            member::open(backup, passphrase)?.signing().owners() != owners,
-                            "the Secret {secret} predates the owners, but your key backup of {name} is current. In \
-                             the cluster that you recover into, run `kubectl delete secret/{secret} \
-                             pod/{group_name}-{name}-0 -n {} --ignore-not-found`, and then this command again",
-                            cluster.namespace
-                        );
+                    if let Some(backup) = backup.filter(|it| is_old && has_its_keys(it))
+                        && member::open(backup, passphrase)?.signing().owners() == owners
+                    {
+                        deletions.push(deletion(secret, names));
+                        continue;
                     }
                     (pin, format!("the Secret {secret}"))
                 }
@@ -183,6 +181,13 @@ impl KeyBackups {
                 restored.vault.insert(name.clone(), wrapping.choose(names, false)?);
             }
         }
+        // This advice stops members, so it comes only when no other member's keys can prevent the recovery.
+        ensure!(
+            deletions.is_empty(),
+            "some Secrets predate the owners, but your key backups of those members are current. In the cluster \
+             that you recover into, run `{}`, and then this command again",
+            deletions.join(" && ")
+        );
         wrapping.check_serves(restored.members.len())?;
         ensure!(
             !restored.members.is_empty(),
@@ -192,6 +197,14 @@ impl KeyBackups {
         );
         Ok(restored)
     }
+}
+
+/// The commands that delete a member's Secret, and the pod that would keep its old key.
+fn deletion(secret: &str, Names { namespace, group, member }: Names<'_>) -> String {
+    format!(
+        "kubectl annotate secret {secret} -n {namespace} --overwrite igra.dev/confirm-delete={secret} && \
+         kubectl delete secret/{secret} pod/{group}-{member}-0 -n {namespace} --ignore-not-found"
+    )
 }
 
 #[cfg(test)]
