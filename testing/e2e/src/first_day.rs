@@ -42,6 +42,7 @@ pub async fn play(environment: Environment, packages: &Path, from_git: &Path) ->
         ("igra resume", "igra resume --yes"),
     ];
 
+    stranger.run("tar --list --file dist/igra-manual-*.tar.gz --wildcards '*/docs/runbook.md'").await?;
     for section in steps(&page) {
         let script = String::from_iter(blocks(section, "sh"));
         let script = here.iter().fold(script, |script, (word, ours)| script.replace(word, ours));

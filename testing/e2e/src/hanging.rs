@@ -1,4 +1,4 @@
-//! Why a payment hangs: four cases, and the runbook's command that tells each of them from the others.
+//! Why a payment hangs: four cases, and the runbook's commands that tell each of them from the others.
 //!
 //! The group has two members and needs both, so whatever happens to one of them stops its payments.
 
@@ -12,6 +12,7 @@ use crate::{
     fleet::Fleet,
     forward::Forward,
     runbook,
+    shell::Shell,
     stage::Stage,
     wait::until,
 };
@@ -44,6 +45,7 @@ pub async fn the_runbook_says_why(stage: &mut Stage) -> Result<String> {
     stage.node.halt().await?;
     let wages = group.ask(stage, "wages").await?;
     group.hangs_because(stage, &wages, "node_down").await?;
+    member_shows(stage, ASKED, "fail  kaspa-node").await?;
     stage.node.resume().await?;
     group.paid(&wages).await?;
 
@@ -58,6 +60,7 @@ pub async fn the_runbook_says_why(stage: &mut Stage) -> Result<String> {
     group.lose_store().await?;
     let fuel = group.ask(stage, "fuel").await?;
     group.hangs_because(stage, &fuel, "quarantined").await?;
+    member_shows(stage, TROUBLED, "missing:").await?;
     until("the group has moved its coins and pays", 300, async || {
         stage.node.mine(20).await?;
         let session = group.api.event(&fuel).await?.unwrap_or_default();
@@ -71,10 +74,25 @@ pub async fn the_runbook_says_why(stage: &mut Stage) -> Result<String> {
     Ok(format!("{} cases, the slowest answer after {slowest:.1?}", group.took.len()))
 }
 
+async fn member_shows(stage: &Stage, member: &str, words: &str) -> Result<()> {
+    until(&format!("the status of {member} to say {words:?}"), 60, async || {
+        let told = without_exec(stage, &format!("igra status --member {member} 2>&1 || true")).await?;
+        Ok(if told.contains(words) { Ok(()) } else { Err(told) })
+    })
+    .await
+}
+
+/// Runs a command as a person who may not exec into pods.
+async fn without_exec(stage: &Stage, command: &str) -> Result<String> {
+    let shell = Shell { stage, group: NAME, folder: stage.environment.run_dir.join(NAME) };
+    shell.run(&format!("export KUBECONFIG=oncall.kubeconfig; {command}")).await
+}
+
 impl Hanging {
     /// A 2-of-2 group without coins.
     async fn set(stage: &Stage) -> Result<Self> {
         let fleet = stage.two_of_two(NAME).await?;
+        Shell::new(stage, NAME)?.create_account("oncall", "igra-user").await?;
         let pod = format!("pod/{}", fleet.pod(ASKED));
         let api = Api::new(Forward::open(&stage.kubectl, NAME, &pod, 8080).await?, fleet.token()?)?;
         let inspect = runbook::inspection(stage)?.replace("treasury", NAME) + " --output json";
@@ -85,14 +103,19 @@ impl Hanging {
         submit(&self.api, &Ask { id, recipient: &stage.recipient, sompi: 500_000_000 }).await
     }
 
-    /// Runs the runbook's command until it names this reason: members notice a change only after some seconds.
+    /// Runs `igra why` and the runbook's fallback until both name this reason: members notice a change only after some seconds.
     async fn hangs_because(&mut self, stage: &Stage, event: &str, wanted: &str) -> Result<()> {
-        let took = until(&format!("the runbook's command says {wanted}"), 60, async || {
+        let took = until(&format!("the runbook's commands say {wanted}"), 60, async || {
             let start = Instant::now();
-            let told = runbook::run(stage, &self.inspect, event).await?;
-            let told: Value = serde_json::from_str(&told)?;
-            let why = &told["event"]["explanation"];
-            Ok(if why["reason"] == wanted { Ok(start.elapsed()) } else { Err(why.to_string()) })
+            let asked = without_exec(stage, &format!("igra why --key {event} --output json")).await?;
+            let (took, asked) = (start.elapsed(), serde_json::from_str::<Value>(&asked)?);
+            let inspected: Value = serde_json::from_str(&runbook::run(stage, &self.inspect, event).await?)?;
+            let why = [&asked["members"][0], &inspected].map(|told| &told["event"]["explanation"]);
+            Ok(if why.iter().all(|why| why["reason"] == wanted) {
+                Ok(took)
+            } else {
+                Err(json!(why).to_string())
+            })
         })
         .await?;
         self.took.push(took);

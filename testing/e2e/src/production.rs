@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use self::origin::Origin;
 use crate::{
     environment::Environment,
-    fleet::Fleet,
+    fleet::{Fleet, condition_of},
     progress::Progress,
     quick_start::{blocks, commands_in, steps},
     recipient,
@@ -45,6 +45,7 @@ pub async fn runs_its_companions(stage: &Stage) -> Result<String> {
     progress.say("the sample is Ready, and has a backup");
     let fleet = &shell.fleet().await?;
     add_relayer_and_forwarder(shell, fleet, &origin).await?;
+    a_corrected_secret_reaches_its_companion(shell, fleet).await?;
     progress.say(stage.with_more_blocks(money_flows(shell, payee)).await?);
 
     let usual = &stage.environment;
@@ -144,6 +145,34 @@ async fn add_relayer_and_forwarder(shell: &Shell<'_>, fleet: &Fleet, origin: &Or
         .await?;
     all_pods_run(shell, fleet, &shell.stage.environment.signer_image).await?;
     ensure!(fleet.lives().await? == lives, "a new companion has restarted a member");
+
+    let tokens = async || shell.run("kubectl get secret mint-tokens -n mint -o 'jsonpath={.data}'").await;
+    let before = tokens().await?;
+    shell.run("kubectl apply -k production").await?;
+    ensure!(tokens().await? == before, "applying the directory has changed the tokens");
+    Ok(())
+}
+
+async fn a_corrected_secret_reaches_its_companion(shell: &Shell<'_>, fleet: &Fleet) -> Result<()> {
+    let pod =
+        async || shell.run("kubectl get pod mint--backup-0 -n mint -o 'jsonpath={.metadata.uid}'").await;
+    let before = pod().await?;
+    shell.run("sed 's/^AWS_SECRET_ACCESS_KEY=/&mistyped/' s3.env > wrong.env").await?;
+    for (file, words) in [("wrong.env", "the last backup has failed"), ("s3.env", "backup-0: ready")] {
+        shell
+            .run(&format!(
+                "igra token companion backup --group mint --env-file {file}
+                 kubectl annotate pods --all -n mint --overwrite tokens={file}"
+            ))
+            .await?;
+        until(&format!("the backup pod to use {file}"), 180, async || {
+            let status = fleet.status().await?;
+            let condition = condition_of(&status, "BackupReady").to_string();
+            Ok(if condition.contains(words) { Ok(()) } else { Err(condition) })
+        })
+        .await?;
+    }
+    ensure!(pod().await? == before, "the backup pod was replaced");
     Ok(())
 }
 

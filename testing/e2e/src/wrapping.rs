@@ -28,6 +28,7 @@ pub async fn a_paying_group_is_wrapped(stage: &Stage) -> Result<String> {
         while_paying(stage, "sealed", seal_during_a_rollout(shell, vault)).await?
     ));
     another_members_role_is_refused(shell).await?;
+    a_deleted_role_is_a_warning(shell, vault).await?;
 
     vault.seal()?;
     shell.run(&format!("igra keys unwrap --without-vault {FLAGS}")).await?;
@@ -106,6 +107,16 @@ async fn another_members_role_is_refused(shell: &Shell<'_>) -> Result<()> {
     a_member_says(shell, "Vault refused the login").await?;
     give_alpha("igra_treasury_treasury_alpha").await?;
     shell.stage.fleet.wait_for_change().await
+}
+
+async fn a_deleted_role_is_a_warning(shell: &Shell<'_>, vault: &Vault) -> Result<()> {
+    vault.delete("auth/jwt/role/igra_treasury_treasury_beta")?;
+    until("igra status to warn of the deleted role", 180, async || {
+        let told = shell.run("sleep 2; igra status treasury").await?;
+        let warns = ["ready, but see the warnings below", "do not restart this member"];
+        Ok(if warns.iter().all(|words| told.contains(words)) { Ok(()) } else { Err(told) })
+    })
+    .await
 }
 
 async fn a_member_says(shell: &Shell<'_>, words: &str) -> Result<()> {

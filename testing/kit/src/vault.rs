@@ -129,6 +129,11 @@ impl Vault {
         Ok(if response.is_empty() { Value::Null } else { serde_json::from_slice(&response)? })
     }
 
+    /// Deletes the object at a path below `/v1/`.
+    pub fn delete(&self, path: &str) -> Result<()> {
+        self.curl(path, "--request DELETE", "").map(drop)
+    }
+
     /// Vault's dev mode would also take the next port, which another test may have.
     fn spawn(ip: IpAddr) -> Result<Self> {
         let (folder, listen) = (tempfile::tempdir()?, igra_ports::free_port_on(ip)?);

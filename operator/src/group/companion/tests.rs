@@ -2,7 +2,10 @@
 
 use std::collections::BTreeMap;
 
-use igra_crds::{GroupPolicy, Reason, SignerGroup, role::Role};
+use igra_crds::{
+    GroupPolicy, Reason, SignerGroup,
+    role::{Role, S3_SECRET_KEYS},
+};
 use k8s_openapi::jiff::Timestamp;
 use serde_json::{Value, json};
 
@@ -46,6 +49,32 @@ fn a_companion_gets_only_its_own_credentials_whichever_secret_an_editor_names() 
         assert!(has_arg(&pod, &format!("--allowed-by={own}")));
         assert_eq!(pod["automountServiceAccountToken"], false);
         assert!(has_arg(&pod, "--url=beta=https://treasury-beta-0.treasury-gossip:8080"));
+    }
+}
+
+#[test]
+fn a_backup_gets_the_settings_of_encrypted_buckets_and_of_other_token_services() {
+    let pod = pod(Role::Backup, |_| {});
+    let allowed = include_str!("../../../../charts/igra-operator/templates/admission-bounds.yaml");
+
+    for key in ["AWS_SSE_KMS_KEY_ID", "AWS_ENDPOINT_URL_STS", "AWS_VIRTUAL_HOSTED_STYLE_REQUEST"] {
+        assert!(each(&pod["containers"][0]["env"]).any(|it| it["valueFrom"]["secretKeyRef"]["key"] == key));
+    }
+    for key in S3_SECRET_KEYS {
+        assert!(allowed.contains(&format!("{key:?}")), "the chart does not admit {key}");
+    }
+}
+
+#[test]
+fn kubectl_exec_enters_igras_container_also_behind_a_sidecar() {
+    let members = build::first_objects(&valid(&group(|_| {})), &BTreeMap::new());
+    let members = members.into_iter().filter(|it| it.kind == Kind::StatefulSet).map(|it| it.object);
+    let sets = Vec::from_iter(members.chain(Role::all().map(|role| object(role, Kind::StatefulSet, |_| {}))));
+
+    assert_eq!(sets.len(), 7);
+    for pod in sets.iter().map(|set| &set["spec"]["template"]) {
+        let default = &pod["metadata"]["annotations"]["kubectl.kubernetes.io/default-container"];
+        assert_eq!(*default, pod["spec"]["containers"][0]["name"]);
     }
 }
 
