@@ -34,6 +34,18 @@ fn a_key_file_that_is_passed_as_the_vault_file_is_not_quoted() {
     assert!(error.contains("YAML mapping") && !error.contains(&key[..64]), "{error}");
 }
 
+#[test]
+fn the_printed_setup_enters_the_namespace_before_it_writes() {
+    let laptop = Laptop::new();
+    laptop.write("ca.crt", &rcgen::generate_simple_self_signed(["vault".to_owned()]).unwrap().cert.pem());
+    laptop.write("vault.yaml", "address: https://vault\ncaFile: ca.crt\nnamespace: admin/pay");
+
+    let script = laptop.igra(SETUP).unwrap();
+
+    let before_first_write = script.split("vault write").next().unwrap();
+    assert!(before_first_write.ends_with("export VAULT_NAMESPACE=admin/pay\n"), "{script}");
+}
+
 #[tokio::test]
 #[ignore = "needs Vault; cargo xtask test --only long-tests"]
 async fn with_the_printed_setup_only_the_member_itself_unwraps_its_pinned_keys() {

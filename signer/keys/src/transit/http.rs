@@ -185,9 +185,33 @@ fn message(body: &[u8], secrets: [&str; 2]) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-    use std::{cell::RefCell, future::ready};
+    use std::{
+        cell::RefCell,
+        future::ready,
+        io::{BufRead, BufReader},
+        net::TcpListener,
+        thread,
+    };
+
+    use rcgen::{BasicConstraints, CertificateParams, IsCa, KeyPair};
+    use rustls::{ServerConfig, ServerConnection, StreamOwned, pki_types::PrivatePkcs8KeyDer};
 
     use super::*;
+
+    // Only Vault Enterprise has namespaces.
+    #[tokio::test]
+    async fn a_request_names_the_namespace() {
+        let (_, head) = send_to_self_signed_server(IsCa::NoCa).await;
+
+        assert!(head.iter().any(|line| line == "x-vault-namespace: admin/pay"), "{head:?}");
+    }
+
+    #[tokio::test]
+    async fn a_server_certificate_that_is_a_ca_gets_advice_and_no_request() {
+        let (error, head) = send_to_self_signed_server(IsCa::Ca(BasicConstraints::Unconstrained)).await;
+
+        assert!(error.to_string().contains("CA:FALSE") && head.is_empty(), "{error}");
+    }
 
     #[tokio::test(start_paused = true)]
     async fn a_request_is_repeated_while_vault_is_briefly_unavailable() {
@@ -217,5 +241,37 @@ mod tests {
         assert_eq!(denied.as_deref(), Some("permission denied"));
         assert_eq!(shown(r#"{"errors": ["cannot parse claims.signature"]}"#), None);
         assert_eq!(shown("<html>Bad Gateway</html>"), None);
+    }
+
+    /// The server returns the head of the request, and sends no response.
+    async fn send_to_self_signed_server(is_ca: IsCa) -> (VaultError, Vec<String>) {
+        let (key, mut params) =
+            (KeyPair::generate().unwrap(), CertificateParams::new(["127.0.0.1".into()]).unwrap());
+        params.is_ca = is_ca;
+        let (certificate, listener) =
+            (params.self_signed(&key).unwrap(), TcpListener::bind("127.0.0.1:0").unwrap());
+        let address = format!("https://{}", listener.local_addr().unwrap());
+        let mut settings = VaultSettings::new(address, certificate.pem(), "alpha", "alpha");
+        settings.namespace = Some("admin/pay".to_owned());
+        let config = ServerConfig::builder_with_provider(ring::default_provider().into())
+            .with_safe_default_protocol_versions()
+            .unwrap()
+            .with_no_client_auth()
+            .with_single_cert(
+                vec![certificate.der().clone()],
+                PrivatePkcs8KeyDer::from(key.serialize_der()).into(),
+            )
+            .unwrap();
+        let server = thread::spawn(move || {
+            let stream =
+                StreamOwned::new(ServerConnection::new(config.into()).unwrap(), listener.accept().unwrap().0);
+            BufReader::new(stream).lines().map_while(Result::ok).take_while(|line| !line.is_empty()).collect()
+        });
+        let (name, advice) = Default::default();
+        let request =
+            Request { path: "auth/jwt/login", token: None, secret: ("jwt", ""), role: None, name, advice };
+
+        let error = Http::new(&settings).unwrap().send(&request).await.unwrap_err();
+        (error, server.join().unwrap())
     }
 }
