@@ -262,7 +262,7 @@ impl Recovery<'_> {
         };
         self.progress.warn(format!(
             "repeat every cancel, veto and freeze since {} now, before the group resumes payments. To \
-             cancel, run igra cancel ID --source NAME, for which you need: {rights}",
+             cancel, run igra cancel --id ID --source NAME, for which you need: {rights}",
             time(self.plan.saved.about.cancels_until)
         ));
         if !held.is_empty() {
