@@ -1,6 +1,9 @@
 //! Tests `igra check` with manifests and key backups. Each case spoils one thing of a group that passes.
 
-use std::{fs, process::Command};
+use std::{
+    fs,
+    process::{Command, Output},
+};
 
 use igra_config::{Binding, Owners, SharedSettings, SignedPolicy};
 use igra_crds::{
@@ -103,6 +106,27 @@ fn a_policy_without_the_owners_signatures_fails() {
 }
 
 #[test]
+fn a_misspelled_field_is_named() {
+    let site = Site::new();
+    for (file, right, wrong, named) in [
+        ("group.yaml", "backup:", "bakcup:", "spec.bakcup"),
+        ("group.yaml", "vault:", "valut:", "spec.members[0].local.valut"),
+        ("group.yaml", "apiFrom:", "apifrom:", "spec.networkPolicy.apifrom"),
+        ("group.yaml", "matchLabels:", "labels:", "namespaceSelector.labels"),
+        ("policy.yaml", "guardians:", "guards:", "spec.guards"),
+    ] {
+        site.write();
+        let file = site.folder.path().join(file);
+        fs::write(&file, fs::read_to_string(&file).unwrap().replace(right, wrong)).unwrap();
+
+        let done = site.igra("");
+
+        let error = String::from_utf8_lossy(&done.stderr);
+        assert!(!done.status.success() && error.contains(named), "{wrong} {error}");
+    }
+}
+
+#[test]
 fn a_key_backup_must_open_and_be_complete_and_current() {
     let site = Site::new();
     fs::write(site.folder.path().join("passphrase"), PASSPHRASE).unwrap();
@@ -194,14 +218,18 @@ impl Site {
     }
 
     fn run(&self, flags: &str) -> (bool, Value) {
-        let mut igra = Command::new(env!("CARGO_BIN_EXE_igra"));
-        igra.args("check --dir . --output json".split(' ')).args(flags.split_whitespace());
-        let done = igra.env_clear().current_dir(&self.folder).output().unwrap();
+        let done = self.igra(flags);
         let report = serde_json::from_slice(&done.stdout);
         (
             done.status.success(),
             report.unwrap_or_else(|_| panic!("{}", String::from_utf8_lossy(&done.stderr))),
         )
+    }
+
+    fn igra(&self, flags: &str) -> Output {
+        let mut igra = Command::new(env!("CARGO_BIN_EXE_igra"));
+        igra.args("check --dir . --output json".split(' ')).args(flags.split_whitespace());
+        igra.env_clear().current_dir(&self.folder).output().unwrap()
     }
 
     fn write(&self) {

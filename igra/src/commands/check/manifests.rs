@@ -5,8 +5,10 @@ use std::{path::Path, process::Command};
 use anyhow::{Context, Result, bail, ensure};
 use igra_config::text;
 use igra_crds::{GroupPolicy, SignerGroup};
-use serde::{Deserialize, de::DeserializeOwned};
+use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use serde_yaml::{Deserializer, Value};
+
+use crate::policy::unknown_field;
 
 const KUSTOMIZATIONS: [&str; 3] = ["kustomization.yaml", "kustomization.yml", "Kustomization"];
 
@@ -43,13 +45,22 @@ fn parse(content: &[u8]) -> Result<Vec<Value>> {
     Ok(Deserializer::from_str(&text::decode(content)).map(Value::deserialize).collect::<Result<_, _>>()?)
 }
 
-fn only<K: DeserializeOwned>(documents: &[Value], kind: &str, name: Option<&str>) -> Result<K> {
+fn only<K: DeserializeOwned + Serialize>(documents: &[Value], kind: &str, name: Option<&str>) -> Result<K> {
     let is_it = |it: &&Value| it["kind"] == kind && name.is_none_or(|name| it["metadata"]["name"] == name);
     let named = name.map(|name| format!(" named {name}")).unwrap_or_default();
     match Vec::from_iter(documents.iter().filter(is_it))[..] {
-        [only] => serde_path_to_error::deserialize(only).with_context(|| format!("the {kind} is not valid")),
+        [only] => strictly(only).with_context(|| format!("the {kind} is not valid")),
         [] => bail!("there is no {kind}{named}"),
         _ if name.is_none() => bail!("there are several resources of the kind {kind}: name one"),
         _ => bail!("the {kind}{named} is defined more than once"),
+    }
+}
+
+/// A misspelled field would be missing from every item, and the API server would refuse it.
+fn strictly<K: DeserializeOwned + Serialize>(written: &Value) -> Result<K> {
+    let resource = serde_path_to_error::deserialize(written)?;
+    match unknown_field(&written["spec"], &serde_yaml::to_value(&resource)?["spec"]) {
+        Some(field) => bail!("spec{field} is not one of its fields: see docs/reference/fields.md"),
+        None => Ok(resource),
     }
 }
