@@ -1,7 +1,12 @@
 //! Connects to a member's API through the Kubernetes API server, as `kubectl port-forward` does.
 
 use futures::future::BoxFuture;
-use igra_api::client::{Cause, Connect, Stream};
+use igra_api::{
+    Client, Health,
+    client::{Cause, Connect, Stream},
+    routes,
+};
+use igra_config::defaults::ADMIN_PORT;
 use igra_crds::SignerGroup;
 use k8s_openapi::api::core::v1::Pod;
 use kube::{Api, ResourceExt, api::Portforwarder};
@@ -20,12 +25,13 @@ impl PortForward {
         let pod = format!("{}-{member}-0", group.name_any());
         Self { pods: cluster.api(), pod, port: group.spec.api.port, open: None }
     }
+}
 
-    /// Connects to another port than the API's.
-    pub fn on(mut self, port: u16) -> Self {
-        self.port = port;
-        self
-    }
+/// Reads a member's health checks at its admin port, which needs no token.
+pub async fn health(cluster: &Cluster, group: &SignerGroup, member: &str) -> anyhow::Result<Health> {
+    let mut admin_port = PortForward::to(cluster, group, member);
+    admin_port.port = ADMIN_PORT;
+    Ok(Client::over(admin_port).call(routes::HEALTH, &()).await?)
 }
 
 impl Connect for PortForward {

@@ -2,12 +2,14 @@
 
 use std::time::Duration;
 
-use anyhow::Result;
+use anyhow::{Context, Result};
 use futures::future::{join_all, try_join_all};
 use humantime::format_duration;
-use igra_api::routes;
+use igra_api::{CheckStatus, HealthCheck, routes};
+use igra_config::health::OWNERS;
 use igra_crds::{
-    ConditionType, GroupPolicy, SignerGroup, SignerGroupStatus, convert::policy::seconds, role::Role,
+    ConditionType, GroupPolicy, SettingsState, SignerGroup, SignerGroupStatus, convert::policy::seconds,
+    role::Role,
 };
 use k8s_openapi::{api::core::v1::Pod, apimachinery::pkg::apis::meta::v1::Condition};
 use kube::ResourceExt;
@@ -18,7 +20,7 @@ use super::{
 };
 use crate::{
     cluster::Cluster,
-    connect::ClusterGroup,
+    connect::{ClusterGroup, port_forward},
     keys::member,
     terminal::{in_words, now},
 };
@@ -36,6 +38,8 @@ const BACKUP_TAKES_SECONDS: u64 = 1_800;
 pub struct Running {
     /// `None` if it is not that of the present spec.
     status: Option<SignerGroupStatus>,
+    /// The health checks of each member that the status calls ready. The status learns of a halt only seconds later.
+    checks: Result<Vec<(String, Vec<HealthCheck>)>>,
     images: Result<Vec<String>>,
     /// In seconds. `None` if there was no backup.
     backup_age: Result<Option<u64>>,
@@ -51,10 +55,23 @@ impl Running {
             .status
             .clone()
             .filter(|it| has_policy && it.observed_generation == group.metadata.generation);
-        let (images, backup_age, plain_copies) =
-            tokio::join!(images(cluster, group), backup_age(cluster, group), plain_copies(cluster, group));
-        Self { status, images, backup_age, plain_copies }
+        let (checks, images, backup_age, plain_copies) = tokio::join!(
+            checks(cluster, group),
+            images(cluster, group),
+            backup_age(cluster, group),
+            plain_copies(cluster, group)
+        );
+        Self { status, checks, images, backup_age, plain_copies }
     }
+}
+
+async fn checks(cluster: &Cluster, group: &SignerGroup) -> Result<Vec<(String, Vec<HealthCheck>)>> {
+    let ready = group.status.iter().flat_map(|status| &status.members).filter(|member| member.ready);
+    try_join_all(ready.map(async |member| {
+        let (name, health) = (&member.name, port_forward::health(cluster, group, &member.name).await);
+        Ok((name.clone(), health.with_context(|| format!("could not ask {name}"))?.checks))
+    }))
+    .await
 }
 
 async fn plain_copies(cluster: &Cluster, group: &SignerGroup) -> Result<Vec<String>> {
@@ -95,7 +112,7 @@ async fn backup_age(cluster: &Cluster, group: &SignerGroup) -> Result<Option<u64
 pub fn items(settings: &Settings<'_>, running: Option<&Running>) -> [Item; 5] {
     let status = running.ok_or(NOT_RUNNING).and_then(|it| it.status.as_ref().ok_or(OUTDATED));
     [
-        status.map_or_else(|why| Id::Health.unknown(why), |status| health(settings, status)),
+        health(settings, running),
         pinned_keys(settings, status),
         plain_keys(settings, status, running),
         image(settings, running),
@@ -103,7 +120,10 @@ pub fn items(settings: &Settings<'_>, running: Option<&Running>) -> [Item; 5] {
     ]
 }
 
-fn health(settings: &Settings<'_>, status: &SignerGroupStatus) -> Item {
+fn health(settings: &Settings<'_>, running: Option<&Running>) -> Item {
+    let Some(Running { status: Some(status), checks, .. }) = running else {
+        return Id::Health.unknown(running.map_or(NOT_RUNNING, |_| OUTDATED));
+    };
     let kinds = [ConditionType::Ready].into_iter().chain(Role::declared(settings.group).map(Role::condition));
     let conditions = kinds.filter_map(|kind| match kind.among(&status.conditions) {
         Some(found) if found.status == "True" => None,
@@ -111,14 +131,25 @@ fn health(settings: &Settings<'_>, status: &SignerGroupStatus) -> Item {
             Some(format!("{} is not True: {}", kind.as_ref(), found.map_or("missing", |it| &it.message)))
         }
     });
-    let ready = status.members.iter().filter(|member| member.ready);
-    let warnings = ready.filter_map(|member| Some(format!("{}: {}", member.name, member.message.as_ref()?)));
-    match Vec::from_iter(conditions.chain(warnings)).join("; ") {
-        troubles if troubles.is_empty() => {
-            Id::Health.met("all local members and companions work, without warnings")
+    let outdated =
+        status.members.iter().filter(|it| it.settings.is_some_and(|it| it != SettingsState::Updated));
+    let outdated = outdated.map(|member| format!("{} does not run the current settings yet", member.name));
+    let warnings = checks.iter().flatten().flat_map(|(member, checks)| {
+        let troubles = checks.iter().filter(|check| check.status != CheckStatus::Pass && !is_timelock(check));
+        troubles.map(move |HealthCheck { name, message, .. }| format!("{member}: {name}: {message}"))
+    });
+    match (Vec::from_iter(conditions.chain(outdated).chain(warnings)).join("; "), checks) {
+        (troubles, _) if !troubles.is_empty() => {
+            Id::Health.unmet(troubles, "look up the cause in docs/runbook.md#start-here")
         }
-        troubles => Id::Health.unmet(troubles, "look up the cause in docs/runbook.md#start-here"),
+        (_, Err(error)) => Id::Health.unknown(in_words(error)),
+        (_, Ok(_)) => Id::Health.met("all local members and companions work"),
     }
+}
+
+/// Every change of a signed policy causes this warning, and waiting is the only safe way to end it.
+fn is_timelock(check: &HealthCheck) -> bool {
+    check.name == OWNERS && check.status == CheckStatus::Warn
 }
 
 fn pinned_keys(settings: &Settings<'_>, status: Result<&SignerGroupStatus, &str>) -> Item {
@@ -196,7 +227,10 @@ fn backups(settings: &Settings<'_>, running: Option<&Running>) -> Item {
     match running.map(|it| &it.backup_age) {
         Some(Ok(Some(age))) if *age <= oldest => Id::Backups.met(old(*age)),
         Some(Ok(Some(age))) => Id::Backups.unmet(old(*age), fix),
-        Some(Ok(None)) => Id::Backups.unmet("no backup has succeeded yet", fix),
+        Some(Ok(None)) => Id::Backups.unmet(
+            "no backup has succeeded yet",
+            "the first one begins within a minute after a member is ready, and igra status shows why it fails",
+        ),
         Some(Err(error)) => Id::Backups.unknown(format!("could not ask a member: {}", in_words(error))),
         None => Id::Backups.met(format!("backups go to {}", declared.to)),
     }
@@ -206,14 +240,14 @@ fn backups(settings: &Settings<'_>, running: Option<&Running>) -> Item {
 mod tests {
     use anyhow::anyhow;
     use igra_crds::{GroupPolicySpec, convert::group_of};
-    use serde_json::{Value, json};
+    use serde_json::{Map, Value, json};
 
     use super::{super::item::Status, *};
 
     #[test]
     fn each_item_of_a_running_group_can_fail_or_be_unknown() {
         type Change = fn(&mut Running);
-        let cases: [(Change, &[(Id, Status)]); 13] = [
+        let cases: [(Change, &[(Id, Status)]); 18] = [
             (|it| it.plain_copies = Ok(vec!["old".to_owned()]), &[(Id::PlainKeys, Status::Unmet)]),
             (|_| {}, &[]),
             (|it| condition(it, 0, "False"), &[(Id::Health, Status::Unmet)]),
@@ -221,9 +255,14 @@ mod tests {
             (|it| condition(it, 2, "False"), &[(Id::PlainKeys, Status::Unmet)]),
             (|it| condition(it, 2, "Unknown"), &[(Id::PlainKeys, Status::Unknown)]),
             (
-                |it| it.status.as_mut().unwrap().members[0].message = Some("certificate: expired".to_owned()),
+                |it| it.status.as_mut().unwrap().members[0].settings = Some(SettingsState::Outdated),
                 &[(Id::Health, Status::Unmet)],
             ),
+            (|it| check(it, "certificate", CheckStatus::Warn), &[(Id::Health, Status::Unmet)]),
+            (|it| check(it, "alarm", CheckStatus::Fail), &[(Id::Health, Status::Unmet)]),
+            (|it| check(it, OWNERS, CheckStatus::Fail), &[(Id::Health, Status::Unmet)]),
+            (|it| check(it, OWNERS, CheckStatus::Warn), &[]),
+            (|it| it.checks = Err(anyhow!("forbidden")), &[(Id::Health, Status::Unknown)]),
             (|it| it.status = None, &[(Id::Health, Status::Unknown), (Id::PlainKeys, Status::Unknown)]),
             (|it| it.images.as_mut().unwrap().push("signer:0.3".to_owned()), &[(Id::Image, Status::Unmet)]),
             (|it| it.images = Err(anyhow!("forbidden")), &[(Id::Image, Status::Unknown)]),
@@ -264,10 +303,16 @@ mod tests {
         let status = json!({"conditions": conditions, "members": [{"name": "alpha", "ready": true}]});
         Running {
             status: serde_json::from_value(status).unwrap(),
+            checks: Ok(Vec::new()),
             images: Ok(vec!["signer@sha256:00".to_owned()]),
             backup_age: Ok(Some(3_700)),
             plain_copies: Ok(Vec::new()),
         }
+    }
+
+    fn check(running: &mut Running, name: &str, status: CheckStatus) {
+        let check = HealthCheck::new(name.to_owned(), status, String::new(), Map::new(), 0);
+        running.checks = Ok(vec![("alpha".to_owned(), vec![check])]);
     }
 
     fn condition(running: &mut Running, at: usize, status: &str) {

@@ -1,12 +1,12 @@
 //! `igra status --member`: shows the health checks of one member, without permission to exec into its pod.
 
 use anyhow::{Context, Result};
-use igra_api::{CheckStatus, Client, HealthCheck, MemberState, routes};
-use igra_config::{defaults::ADMIN_PORT, text::visible};
+use igra_api::{CheckStatus, HealthCheck, MemberState, routes};
+use igra_config::text::visible;
 use serde_json::{Value, json};
 
 use crate::{
-    connect::{ClusterGroup, first_answer, port_forward::PortForward},
+    connect::{ClusterGroup, first_answer, port_forward},
     terminal::{Output, in_words, lines_as_text},
 };
 
@@ -16,9 +16,8 @@ const OBSTACLES: [&str; 4] = ["halt", "quarantine", "predecessor", "successor"];
 pub(super) async fn show(group: &ClusterGroup, member: &str, output: Output) -> Result<()> {
     let named = [member.to_owned()];
     group.chosen(&named)?;
-    let mut admin_port = Client::over(PortForward::to(&group.cluster, &group.group, member).on(ADMIN_PORT));
-    let health = admin_port.call(routes::HEALTH, &()).await;
-    let health = health
+    let health = port_forward::health(&group.cluster, &group.group, member)
+        .await
         .with_context(|| format!("{member} does not respond: `igra status` shows the state of its pod"))?;
     // The API needs a token, and is closed while the signer starts.
     let state =
