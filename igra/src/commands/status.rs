@@ -90,6 +90,7 @@ impl Status {
                     print_holds(&inside.seen);
                     match inside.last_backup {
                         Some(saved) => println!("backup   {}", time(saved)),
+                        None if group.spec.backup.is_some() => println!("backup   none yet"),
                         None => println!("backup   none: see igra backup --help"),
                     }
                 }

@@ -80,8 +80,8 @@ pub async fn would_skip_timelock(
     if known.is_empty() {
         progress.warn(
             "no member in this cluster knows whether the timelock of this policy has ended, and a member \
-             with a new database applies the policy immediately. If the timelock may still be running, stop \
-             now and confirm the policy after it has ended",
+             with a new database applies the policy immediately. A new group has no timelock to wait for. In any \
+             other group, stop now if the timelock may still be running, and confirm the policy after its end",
         );
         return Vec::new();
     }

@@ -7,7 +7,7 @@ use igra_crds::{
     GroupPolicySpec, ScopeName, SignerGroupSpec,
     convert::{local_nodes, policy, problems::Problems, rules_as_signed, rules_of, signed, signed_policy},
 };
-use igra_group::{Depths, Group};
+use igra_group::{Depths, Group, Network};
 use k8s_openapi::{api::networking::v1::NetworkPolicyPeer, apimachinery::pkg::apis::meta::v1::LabelSelector};
 
 use super::item::{Id, Item};
@@ -68,7 +68,10 @@ impl Settings<'_> {
             true => Id::Depths.met("the confirmation depths are at least the defaults"),
             false => Id::Depths.unmet(
                 "a confirmation depth is below its default, so a reorganisation can undo what the group relies on",
-                "remove spec.depths. For an existing group, see docs/guides/replace-a-member.md",
+                match self.wallet.network() {
+                    Network::Simnet => "simnet holds no real funds, so pass --accept depths",
+                    _ => "remove spec.depths. For an existing group, see docs/guides/replace-a-member.md",
+                },
             ),
         }
     }
