@@ -253,15 +253,16 @@ mod tests {
         let address = format!("https://{}", listener.local_addr().unwrap());
         let mut settings = VaultSettings::new(address, certificate.pem(), "alpha", "alpha");
         settings.namespace = Some("admin/pay".to_owned());
-        let config = ServerConfig::builder_with_provider(ring::default_provider().into())
-            .with_safe_default_protocol_versions()
-            .unwrap()
-            .with_no_client_auth()
-            .with_single_cert(
-                vec![certificate.der().clone()],
-                PrivatePkcs8KeyDer::from(key.serialize_der()).into(),
-            )
-            .unwrap();
+        let config =
+            ServerConfig::builder_with_provider(tls(&settings.ca).unwrap().crypto_provider().clone())
+                .with_safe_default_protocol_versions()
+                .unwrap()
+                .with_no_client_auth()
+                .with_single_cert(
+                    vec![certificate.der().clone()],
+                    PrivatePkcs8KeyDer::from(key.serialize_der()).into(),
+                )
+                .unwrap();
         let server = thread::spawn(move || {
             let stream =
                 StreamOwned::new(ServerConnection::new(config.into()).unwrap(), listener.accept().unwrap().0);
