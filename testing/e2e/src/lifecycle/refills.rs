@@ -74,7 +74,7 @@ async fn recover(bank: &Bank<'_>) -> Result<((), String)> {
              set -a; . ./s3.env; igra recover firm --from s3://backups/igra --yes --timeout 6m",
         )
         .await?;
-    ensure!(told.contains("refill key into the Secret firm--reserve"), "{told}");
+    ensure!(told.contains("igra token companion reserve --group firm --refill-key"), "{told}");
     shell
         .run(
             "kubectl get grouppolicy firm -n firm -o yaml > recovered.yaml
