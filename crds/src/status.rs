@@ -137,6 +137,12 @@ pub struct MemberStatus {
     pub message: Option<String>,
 }
 
+impl MemberStatus {
+    /// The part of `message` which says that somebody has changed the image in the running pod.
+    pub const OTHER_IMAGE: &str =
+        "runs a different image from the one in its StatefulSet, until its pod is deleted";
+}
+
 /// Whether the member runs with the group's current settings: `updated` if it does, `updating` while it is being
 /// restarted with them, and `outdated` while it still has older settings. Omitted while the member is suspended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

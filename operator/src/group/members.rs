@@ -255,8 +255,7 @@ fn difference(pod: &Pod, set: &DynamicObject) -> Option<&'static str> {
     let containers = &pod.spec.as_ref()?.containers;
     let image = containers.iter().find(|container| container.name == SIGNER_CONTAINER)?.image.as_deref();
     let wanted = set.data.pointer("/spec/template/spec/containers/0/image").and_then(Value::as_str);
-    (image != wanted)
-        .then_some("runs a different image from the one in its StatefulSet, until its pod is deleted")
+    (image != wanted).then_some(MemberStatus::OTHER_IMAGE)
 }
 
 #[cfg(test)]

@@ -8,8 +8,8 @@ use humantime::format_duration;
 use igra_api::{CheckStatus, HealthCheck, routes};
 use igra_config::health::OWNERS;
 use igra_crds::{
-    ConditionType, GroupPolicy, SettingsState, SignerGroup, SignerGroupStatus, convert::policy::seconds,
-    role::Role,
+    ConditionType, GroupPolicy, MemberStatus, SettingsState, SignerGroup, SignerGroupStatus,
+    convert::policy::seconds, role::Role,
 };
 use k8s_openapi::{api::core::v1::Pod, apimachinery::pkg::apis::meta::v1::Condition};
 use kube::ResourceExt;
@@ -193,6 +193,15 @@ fn as_condition(id: Id, kind: ConditionType, status: Result<&SignerGroupStatus, 
 }
 
 fn image(settings: &Settings<'_>, running: Option<&Running>) -> Item {
+    let mut members = running.iter().flat_map(|it| &it.status).flat_map(|status| &status.members);
+    if let Some(member) =
+        members.find(|it| it.message.iter().any(|it| it.contains(MemberStatus::OTHER_IMAGE)))
+    {
+        return Id::Image.unmet(
+            format!("{} {}", member.name, MemberStatus::OTHER_IMAGE),
+            "find out who changed the image, because it can read the member's keys. Then delete the pod",
+        );
+    }
     let images = match (running.map(|it| &it.images), &settings.group.image) {
         (Some(Ok(images)), _) => images.as_slice(),
         (None, Some(declared)) => std::slice::from_ref(declared),
@@ -247,7 +256,7 @@ mod tests {
     #[test]
     fn each_item_of_a_running_group_can_fail_or_be_unknown() {
         type Change = fn(&mut Running);
-        let cases: [(Change, &[(Id, Status)]); 18] = [
+        let cases: [(Change, &[(Id, Status)]); 19] = [
             (|it| it.plain_copies = Ok(vec!["old".to_owned()]), &[(Id::PlainKeys, Status::Unmet)]),
             (|_| {}, &[]),
             (|it| condition(it, 0, "False"), &[(Id::Health, Status::Unmet)]),
@@ -265,6 +274,13 @@ mod tests {
             (|it| it.checks = Err(anyhow!("forbidden")), &[(Id::Health, Status::Unknown)]),
             (|it| it.status = None, &[(Id::Health, Status::Unknown), (Id::PlainKeys, Status::Unknown)]),
             (|it| it.images.as_mut().unwrap().push("signer:0.3".to_owned()), &[(Id::Image, Status::Unmet)]),
+            (
+                |it| {
+                    it.status.as_mut().unwrap().members[0].message =
+                        Some(MemberStatus::OTHER_IMAGE.to_owned())
+                },
+                &[(Id::Image, Status::Unmet)],
+            ),
             (|it| it.images = Err(anyhow!("forbidden")), &[(Id::Image, Status::Unknown)]),
             (|it| it.backup_age = Ok(Some(2 * 3_600)), &[(Id::Backups, Status::Unmet)]),
             (|it| it.backup_age = Ok(None), &[(Id::Backups, Status::Unmet)]),
