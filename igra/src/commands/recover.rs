@@ -136,6 +136,7 @@ impl Recover {
         };
         follow_survivors(&cluster, &mut plan, &restored.members).await?;
         let needed = needed_but_suspended(&plan, &restored.members)?;
+        restored.check_has_no_old_secrets()?;
         plan.show();
         if loses_owners {
             eprintln!(

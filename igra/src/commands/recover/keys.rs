@@ -34,6 +34,21 @@ pub struct Restored {
     pub secrets: Vec<Secret>,
     /// The `local.vault` that the flags ask for, by member.
     pub vault: BTreeMap<String, Option<VaultSettings>>,
+    /// The commands that delete Secrets whose keys predate the owners, if current key backups can replace them.
+    deletions: Vec<String>,
+}
+
+impl Restored {
+    /// Its advice stops members, so call it only when nothing else can prevent the recovery.
+    pub fn check_has_no_old_secrets(&self) -> Result<()> {
+        ensure!(
+            self.deletions.is_empty(),
+            "some Secrets predate the owners, but your key backups of those members are current. In the cluster \
+             that you recover into, run `{}`, and then this command again",
+            self.deletions.join(" && ")
+        );
+        Ok(())
+    }
 }
 
 impl KeyBackups {
@@ -114,39 +129,35 @@ impl KeyBackups {
         wrapping: &Wrapping,
     ) -> Result<Restored> {
         let (mut restored, group_name) = (Restored::default(), group.name_any());
-        let mut deletions = Vec::new();
         for (member, local) in group.spec.members.iter().filter_map(|it| Some((it, it.local.as_ref()?))) {
             let (name, secret) = (&member.name, &local.key_secret_ref.name);
             let names = Names { namespace: &cluster.namespace, group: &group_name, member: name };
             let has_its_keys =
                 |it: &Backup| it.public_key == member.public_key && it.transport_id == member.transport_id;
-            let (pin, copy) = match (
-                member::find(cluster, secret).await?,
-                self.backups.iter().find(|it| it.member == *name),
-            ) {
-                (None, None) => continue,
-                (Some(found), backup) => {
-                    let fits = found.public_key.as_ref().is_none_or(|key| *key == member.public_key);
-                    ensure!(
-                        fits,
-                        "the Secret {secret} already exists, but its keys are not the keys of {name}"
-                    );
-                    if found.public_key.is_some() {
-                        found.check_wrapping(wrapping, names)?;
-                        wrapping.check_is_decided(name, found.vault.is_some() && local.vault.is_none())?;
-                    }
-                    // The Secret of another program does not show its owners. The signer checks them at its start.
-                    let pin = found.public_key.map_or(owners, |_| found.owners);
-                    let is_old = pin.is_none() && owners.is_some();
-                    // The Secret may be the last copy, unless the key backup opens.
-                    if let Some(backup) = backup.filter(|it| is_old && has_its_keys(it))
-                        && member::open(backup, passphrase)?.signing().owners() == owners
-                    {
-                        deletions.push(deletion(secret, names));
-                        continue;
-                    }
-                    (pin, format!("the Secret {secret}"))
+            let backup = self.backups.iter().find(|it| it.member == *name);
+            let mut pin_in_secret = None;
+            if let Some(found) = member::find(cluster, secret).await? {
+                let fits = found.public_key.as_ref().is_none_or(|key| *key == member.public_key);
+                ensure!(fits, "the Secret {secret} already exists, but its keys are not the keys of {name}");
+                if found.public_key.is_some() {
+                    found.check_wrapping(wrapping, names)?;
+                    wrapping.check_is_decided(name, found.vault.is_some() && local.vault.is_none())?;
                 }
+                // The Secret of another program does not show its owners. The signer checks them at its start.
+                let pin = found.public_key.map_or(owners, |_| found.owners);
+                let is_old = pin.is_none() && owners.is_some();
+                // The Secret may be the last copy, unless the key backup opens.
+                if let Some(backup) = backup.filter(|it| is_old && has_its_keys(it))
+                    && member::open(backup, passphrase)?.signing().owners() == owners
+                {
+                    restored.deletions.push(deletion(secret, names));
+                } else {
+                    pin_in_secret = Some(pin);
+                }
+            }
+            let (pin, copy) = match (pin_in_secret, backup) {
+                (None, None) => continue,
+                (Some(pin), _) => (pin, format!("the Secret {secret}")),
                 (None, Some(backup)) => {
                     let shown = format!("the key backup of {name} in {}", self.folder.display());
                     ensure!(
@@ -181,13 +192,6 @@ impl KeyBackups {
                 restored.vault.insert(name.clone(), wrapping.choose(names, false)?);
             }
         }
-        // This advice stops members, so it comes only when no other member's keys can prevent the recovery.
-        ensure!(
-            deletions.is_empty(),
-            "some Secrets predate the owners, but your key backups of those members are current. In the cluster \
-             that you recover into, run `{}`, and then this command again",
-            deletions.join(" && ")
-        );
         wrapping.check_serves(restored.members.len())?;
         ensure!(
             !restored.members.is_empty(),
