@@ -133,7 +133,7 @@ impl Job {
         if all_look_new && self.every.is_some() {
             // A backup of such members would make the next run take a new group for a lost one.
             ensure!(before.is_some(), "the first backup waits until a member is ready");
-            loss::check_is_evident(&views)?;
+            loss::check_is_evident(&views, &members)?;
             bail!(
                 "every member may have lost its database, so the backups in {place} are left unchanged for `igra \
                  recover`. Run: igra recover {group} --from {}",

@@ -1,6 +1,6 @@
 //! Recognises members that may have lost their databases.
 
-use anyhow::{Result, bail};
+use anyhow::{Result, bail, ensure};
 use igra_api::GroupAnswer;
 
 use crate::backup::Hold;
@@ -13,11 +13,19 @@ pub(super) fn awaits_recovery(view: &GroupAnswer) -> bool {
     shows_a_loss(view) || view.history().is_some_and(|history| !history.decided) && !was_recovered(view)
 }
 
-/// Fails if one of these members, which all await a recovery, may only be waiting for its Kaspa node.
-pub(super) fn check_is_evident(views: &[GroupAnswer]) -> Result<()> {
+/// `views` are those of the `members` that responded, and all await a recovery. Fails if one of them may only be waiting
+/// for its Kaspa node, or if another member may still have its database.
+pub(super) fn check_is_evident(views: &[GroupAnswer], members: &[String]) -> Result<()> {
     if let Some(view) = views.iter().find(|view| !shows_a_loss(view)) {
         bail!("the backup waits until {} has read the chain from its Kaspa node", view.member);
     }
+    let silent = members.iter().filter(|member| views.iter().all(|view| view.member != **member));
+    let silent = Vec::from_iter(silent.map(String::as_str)).join(", ");
+    ensure!(
+        silent.is_empty(),
+        "the members that respond may have lost their databases, so the backup waits for {silent}. Start each of \
+         those that still has its PVC. If none has, see docs/guides/back-up-and-recover.md#recover"
+    );
     Ok(())
 }
 
@@ -54,10 +62,19 @@ mod tests {
 
     #[test]
     fn a_member_without_a_kaspa_node_is_no_reason_to_advise_a_recovery() {
-        let advises = |views: [Value; 2]| check_is_evident(&views.map(group_view::sample)).is_ok();
+        let advises = |views: [Value; 2]| check_is_evident(&views.map(group_view::sample), &[]).is_ok();
 
         assert!(!advises([unread(), unread()]) && !advises([policy(false), unread()]));
         assert!(advises([policy(false), policy(false)]));
+    }
+
+    #[test]
+    fn a_member_that_does_not_respond_may_still_have_its_database() {
+        let views = [group_view::sample(policy(false))];
+        let members = [views[0].member.clone(), "absent".to_owned()];
+
+        assert!(check_is_evident(&views, &members[..1]).is_ok());
+        assert!(check_is_evident(&views, &members).unwrap_err().to_string().contains("waits for absent."));
     }
 
     fn unread() -> Value {
