@@ -136,16 +136,21 @@ impl Which {
             true => ("--key", String::new()),
             false => ("--source NAME", format!(" (sources: {})", Vec::from_iter(sources).join(", "))),
         };
+        // A command in a pod needs the key, also of a request that the members have lost.
+        let its_key =
+            self.source.as_ref().filter(|_| self.as_key().is_none()).map_or_else(String::new, |source| {
+                format!(". Its event key is {}", event_key(network, source, &self.payment))
+            });
         if let Some(error) = silent {
             let text = format!(
                 "the responding members do not know the payment, but another member may. `igra cancel \
-                 {flag}` cancels it regardless"
+                 {flag}` cancels it regardless{its_key}"
             );
             return Err(error.context(Unknown(text)));
         }
         Err(anyhow!(Unknown(format!(
-            "none of the queried members knows a payment {0}{sources}. A request that was rejected on \
-             submission appears only in the audit log: igra audit --payment {0} {flag}",
+            "none of the queried members knows a payment {0}{sources}{its_key}. A request that was \
+             rejected on submission appears only in the audit log: igra audit --payment {0} {flag}",
             self.payment
         ))))
     }
@@ -256,6 +261,16 @@ mod tests {
 
     use super::*;
     use crate::payments::replacements::arguments_for;
+
+    #[tokio::test]
+    async fn a_request_that_no_member_knows_is_given_its_event_key() {
+        let source = Some("desk".to_owned());
+        let which = Which { payment: "rent".to_owned(), source, is_key: false, is_id: true };
+
+        let error = which.find(Network::Simnet, &mut []).await.err().unwrap().to_string();
+
+        assert!(error.contains(&event_key(Network::Simnet, "desk", "rent").to_string()), "{error}");
+    }
 
     #[test]
     fn advised_arguments_reach_the_command_as_the_id_and_never_as_a_key() {
