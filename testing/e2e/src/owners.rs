@@ -122,7 +122,11 @@ async fn follow(shell: &Shell<'_>, heading: &str) -> Result<String> {
 
 /// The commands under a heading, for this group. Nobody is there to be asked.
 pub(crate) fn commands(shell: &Shell<'_>, heading: &str) -> Result<String> {
-    let commands = shell.commands(GUIDE, heading)?.replace("treasury", shell.group);
+    commands_on(shell, GUIDE, heading)
+}
+
+pub(crate) fn commands_on(shell: &Shell<'_>, page: &str, heading: &str) -> Result<String> {
+    let commands = shell.commands(page, heading)?.replace("treasury", shell.group);
     Ok(commands
         .replace("policy sign", "policy sign --yes")
         .replace("owners set", "owners set --yes")

@@ -1,4 +1,4 @@
-//! A new group with owners that holds large payments, made by the commands of `docs/guides/require-signed-policies.md`. The demo shows it.
+//! A new group with owners that holds large payments, made by the commands of `docs/reference/commands.md`. The demo shows it.
 //! It is unrelated to HashiCorp Vault, which `transit` runs.
 
 use std::fs;
@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 
 use crate::{
     fleet::Fleet,
-    owners::{commands, name_owners},
+    owners::{commands_on, name_owners},
     recipient,
     shell::Shell,
     stage::Stage,
@@ -40,7 +40,8 @@ impl<'a> Vault<'a> {
         let (shell, landlord) = (Shell::new(stage, VAULT)?, recipient::new_address());
         let owners = name_owners(&shell, Some("24h")).await?;
         let options = "simnet --storage 1Gi --no-passphrase --approver desk --yes";
-        let commands = commands(&shell, "Create a new group with owners")?.replace("testnet-10", options);
+        let commands = commands_on(&shell, "reference/commands.md", "`igra init` with owners")?
+            .replace("testnet-10", options);
         let (draft, sign_and_make) = commands.split_once(EDIT).context("the guide has no editor")?;
         shell.run(draft).await?;
 
