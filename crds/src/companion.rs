@@ -21,7 +21,8 @@ pub struct BackupSpec {
     #[schemars(length(max = 20))]
     #[x_kube(validation = rules::duration("every"))]
     pub every: Option<String>,
-    /// How many backups to keep. Each contains the full payment history. Audit logs are never deleted. Defaults to 48.
+    /// How many of the latest backups to keep. The first backup of each hour is also kept, for `keep` times `every`. Each
+    /// contains the full payment history. Audit logs are never deleted. Defaults to 48.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 1_000_000))]
     pub keep: Option<u32>,

@@ -34,7 +34,7 @@ pub struct ReserveStatus {
     /// How much the group lacks to make all of those payments.
     pub shortfall_sompi: Amount,
     /// The most that this member would allow a new payment to the reserve to take: the spendable balance, less `low`,
-    /// all allowed and held requests, and the payments to the reserve that it has approved. Older members omit it.
+    /// all allowed and held requests, and the payments to the reserve that it has approved.
     pub spare_sompi: Option<Amount>,
     /// The key of the largest allowed or held request for which the group keeps funds.
     pub largest_open_event: Option<EventKey>,

@@ -221,7 +221,9 @@ spec:
                     - message: every must be a duration, for example 30s, 90m, 24h or 1h30m
                       rule: self.matches('^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$') && self != '' && duration(self) >= duration('1s')
                   keep:
-                    description: How many backups to keep. Each contains the full payment history. Audit logs are never deleted. Defaults to 48.
+                    description: |-
+                      How many of the latest backups to keep. The first backup of each hour is also kept, for `keep` times `every`. Each
+                      contains the full payment history. Audit logs are never deleted. Defaults to 48.
                     format: int64
                     maximum: 1000000
                     minimum: 1

@@ -20,8 +20,7 @@ pub enum Incomplete {
     Assumed,
     /// The signer is still waiting for the funds of the group's predecessor, or has not seen them move.
     Waits,
-    /// Other members report that the group made payments before the date of this member's key. Only earlier releases
-    /// report this.
+    /// Other members report that the group made payments before the date of this member's key.
     KeyDate,
 }
 
