@@ -143,12 +143,14 @@ async fn wraps_key_files(shell: &Shell<'_>, pay: &str) -> Result<String> {
 async fn replaces_secrets_older_than_its_owners(shell: &Shell<'_>) -> Result<String> {
     let recover = "igra recover plain --from copy --keys . --yes --timeout 5m";
     shell.run("kubectl apply -f policy.yaml; mkdir some; cp plain-alpha.yaml plain-beta.yaml some").await?;
+    shell.refused(recover, "alpha uses Vault").await?;
+    let recover = format!("{recover} --without-vault");
     shell
         .refused(&recover.replace("--keys .", "--keys some"), "the Secret plain-gamma predates them")
         .await?;
     let advice = shell.run(&format!("! {recover} 2>&1")).await?;
     shell.run(advice.split('`').nth(1).with_context(|| format!("no command is advised: {advice}"))?).await?;
-    let told = shell.run(&format!("{recover} --without-vault")).await?;
+    let told = shell.run(&recover).await?;
     shell.fleet().await?.condition("OwnersRequired", "True", 60).await?;
     Ok(told)
 }

@@ -139,13 +139,14 @@ impl KeyBackups {
             if let Some(found) = member::find(cluster, secret).await? {
                 let fits = found.public_key.as_ref().is_none_or(|key| *key == member.public_key);
                 ensure!(fits, "the Secret {secret} already exists, but its keys are not the keys of {name}");
-                if found.public_key.is_some() {
+                // The Secret of another program does not show its owners. The signer checks them at its start.
+                let pin = found.public_key.as_ref().map_or(owners, |_| found.owners);
+                let is_old = pin.is_none() && owners.is_some();
+                // An old Secret is replaced or refused, so its wrapping does not matter.
+                if found.public_key.is_some() && !is_old {
                     found.check_wrapping(wrapping, names)?;
                     wrapping.check_is_decided(name, found.vault.is_some() && local.vault.is_none())?;
                 }
-                // The Secret of another program does not show its owners. The signer checks them at its start.
-                let pin = found.public_key.map_or(owners, |_| found.owners);
-                let is_old = pin.is_none() && owners.is_some();
                 // The Secret may be the last copy, unless the key backup opens.
                 if let Some(backup) = backup.filter(|it| is_old && has_its_keys(it))
                     && member::open(backup, passphrase)?.signing().owners() == owners
