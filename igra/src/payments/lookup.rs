@@ -59,10 +59,7 @@ impl Which {
     /// have only one meaning.
     pub async fn key(&self, network: Network, signers: &mut [Signer]) -> Result<EventKey> {
         if let Some(source) = &self.source {
-            let sources = Vec::from_iter(known_sources(signers).await?);
-            // Members of earlier releases name none.
-            let is_known = sources.is_empty() || sources.contains(source);
-            ensure!(is_known, "the group has no source {source}, only {}", sources.join(", "));
+            check_source(source, &known_sources(signers).await?)?;
         }
         let unknown = match self.find(network, signers).await {
             Err(error) if error.is::<Unknown>() => error,
@@ -137,10 +134,13 @@ impl Which {
             false => ("--source NAME", format!(" (sources: {})", Vec::from_iter(sources).join(", "))),
         };
         // A command in a pod needs the key, also of a request that the members have lost.
-        let its_key =
-            self.source.as_ref().filter(|_| self.as_key().is_none()).map_or_else(String::new, |source| {
-                format!(". Its event key is {}", event_key(network, source, &self.payment))
-            });
+        let mut its_key = String::new();
+        if let (Some(source), None) = (&self.source, self.as_key()) {
+            its_key = match check_source(source, &known_sources(signers).await.unwrap_or_default()) {
+                Ok(()) => format!(". Its event key is {}", event_key(network, source, &self.payment)),
+                Err(error) => format!(", and {error}"),
+            };
+        }
         if let Some(error) = silent {
             let text = format!(
                 "the responding members do not know the payment, but another member may. `igra cancel \
@@ -154,6 +154,18 @@ impl Which {
             self.payment
         ))))
     }
+}
+
+/// A mistyped source gives the key of no request, so a cancel with it would leave the intended one payable.
+fn check_source(source: &str, known: &BTreeSet<String>) -> Result<()> {
+    let names = Vec::from_iter(known.iter().map(String::as_str));
+    // Members of earlier releases name none.
+    ensure!(
+        names.is_empty() || names.contains(&source),
+        "the group has no source {source}, only {}",
+        names.join(", ")
+    );
+    Ok(())
 }
 
 impl Payment {
@@ -261,6 +273,13 @@ mod tests {
 
     use super::*;
     use crate::payments::replacements::arguments_for;
+
+    #[test]
+    fn a_mistyped_source_is_refused() {
+        let known = BTreeSet::from(["desk".to_owned()]);
+
+        assert!(check_source("desk", &known).is_ok() && check_source("dsek", &known).is_err());
+    }
 
     #[tokio::test]
     async fn a_request_that_no_member_knows_is_given_its_event_key() {
