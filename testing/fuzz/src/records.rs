@@ -14,12 +14,16 @@ pub fn rows(bytes: &[u8]) {
     let most = AT_LEAST + 2 * FOR_EACH_BYTE * bytes.len();
     assert!(peak <= most, "{} bytes took {peak} bytes of memory, more than {most}", bytes.len());
     let Ok(records) = read else { return };
-    let written = written(&records);
+    let mut written = written(&records);
     let again =
         Records::read(written.iter().map(|((family, key), value)| (*family, key.clone(), value.clone())));
     let again = again.expect("records that were read are written so that they can be read again");
     assert_eq!(self::written(&again), written, "the records change when they are written and read again");
     let last: BTreeMap<_, _> = rows.into_iter().map(|(family, key, value)| ((family, key), value)).collect();
+    // Up to version 2, the row `past` could say that there is a gap. Now the row `gap` does.
+    if last.get(&(Family::Meta, b"past".to_vec())).is_some_and(|past| matches!(past[..], [1 | 2, ..])) {
+        written.remove(&(Family::Chain, b"gap".to_vec()));
+    }
     for (place, value) in &written {
         // A row of an earlier version is written in the current one.
         let Some(was) = last.get(place).filter(|was| was.first() == value.first()) else { continue };

@@ -141,7 +141,9 @@ impl Records {
             Family::Meta if key == KEY_DATE => self.key_date = row.read()?,
             Family::Meta if key == OWNED => self.owned = Some(row.read()?),
             Family::Meta if key == BASELINE => self.baseline = Some(row.read()?),
-            Family::Meta if key.len() == 33 && key[0] == RULING => self.rulings.push(row.read()?),
+            Family::Meta if key.len() == 33 && key[0] == RULING => {
+                self.rulings.push(row.keyed_by(ruling_key)?)
+            }
             Family::Meta => {}
             Family::Event => drop(self.events.insert(row.key()?, row.read()?)),
             Family::Approval => drop(self.approvals.insert(row.number()?, row.read()?)),
@@ -173,7 +175,7 @@ impl Records {
                 let unseen = ChainRecord { unseen: true, body: Vec::new(), ..row.read()? };
                 drop(self.chain.insert(row.tail()?, unseen));
             }
-            Family::Chain if key.first() == Some(&COIN) => drop(self.coins.insert(row.read()?)),
+            Family::Chain if key.first() == Some(&COIN) => drop(self.coins.insert(row.keyed_by(coin_key)?)),
             // Kinds that a later version may add.
             Family::Chain => {}
             // These rows are looked up one by one.
@@ -211,6 +213,11 @@ impl Stored<'_> {
             });
         }
         decode(self.value).ok_or_else(|| self.damaged())
+    }
+
+    /// Reads a value from which its key is computed. Under another key, the row could never be deleted.
+    fn keyed_by<T: Recorded>(&self, key_of: fn(&T) -> Vec<u8>) -> Result<T, RecordError> {
+        Some(self.read()?).filter(|value| key_of(value) == self.key).ok_or_else(|| self.damaged())
     }
 
     fn key<T: BorshDeserialize>(&self) -> Result<T, RecordError> {

@@ -1,13 +1,13 @@
 //! Tests that rows read back as the records that were written.
 
 use super::*;
-use crate::values::{BlockId, Intervention, InterventionKind, UnixSeconds};
+use crate::values::{BlockId, Intervention, InterventionKind, Ruling, Says, UnixSeconds};
 use crate::{
     records::{Gap, Known},
     tests::kit::event,
 };
 use igra_group::ConfigDigest;
-use igra_tx::ProposalId;
+use igra_tx::{Outpoint, ProposalId, TransactionId};
 use proptest::prelude::*;
 
 fn stored(row: Row) -> (Family, Vec<u8>, Vec<u8>) {
@@ -74,6 +74,20 @@ fn a_record_under_the_key_of_another_is_damaged() {
     assert!(Records::read([row(mine)]).is_ok());
     let damaged = RecordError::Damaged { family: Family::Event, key: other.to_string() };
     assert_eq!(Records::read([row(other)]).err(), Some(damaged));
+}
+
+#[test]
+fn a_coin_or_a_ruling_under_the_key_of_another_is_damaged() {
+    let coin = |index| Row::coin(&Outpoint { transaction: TransactionId::from_bytes([1; 32]), index });
+    let freeze = |time| {
+        let says = Says::Stop { time: UnixSeconds(time), reason: "a leak".to_owned(), event: None };
+        Row::ruling(&Ruling { public_key: "anna".to_owned(), says, signature: [0; 64] })
+    };
+    for (mine, other) in [(coin(0), coin(1)), (freeze(0), freeze(1))] {
+        assert_eq!(Records::read([stored(mine.clone())]).unwrap().rows(), std::slice::from_ref(&mine));
+        let damaged = RecordError::Damaged { family: other.family, key: hex::encode(&other.key) };
+        assert_eq!(Records::read([stored(Row { key: other.key, ..mine })]).err(), Some(damaged));
+    }
 }
 
 #[test]
