@@ -99,6 +99,22 @@ fn new_marks_keep_the_balances_and_a_new_reserve_never_gets_them() {
 }
 
 #[test]
+fn a_refill_was_needed_if_a_payment_has_used_it_that_the_utxos_do_not_show_yet() {
+    let refill = MARKS.high.saturating_add(kas(100));
+    for (paid_out, is_unneeded) in [(refill, false), (Sompi::ZERO, true)] {
+        let (shared, mut demand) = (funded(10_000, 0, NOW), Demand::default());
+        (demand.payable, demand.paid_out) = (MARKS.target.saturating_add(refill), paid_out);
+        shared.note_wallet(Wallet { demand, deposit_depth: 1_000 }, false, NOW);
+        shared.note_spend(ReserveSpend::Refill(refill), NOW);
+
+        report(&shared, &ReserveGauges::new(Metrics::new().registry()), UnixSeconds(NOW.0 + 10));
+
+        let last = shared.view().unwrap().spends.last();
+        assert_eq!(last.contains(&("unneeded_refill", Some(NOW))), is_unneeded, "{last:?}");
+    }
+}
+
+#[test]
 fn the_metrics_are_in_the_reference_and_go_with_the_reserve() {
     let (shared, metrics) = (funded(10_000, 7, NOW), Metrics::new());
     let gauges = ReserveGauges::new(metrics.registry());

@@ -70,7 +70,10 @@ pub(super) fn report(shared: &SharedReserve, gauges: &ReserveGauges, now: UnixSe
     let Some(view) = shared.view() else { return gauges.hide() };
     let status = view.status(now);
     gauges.show(&status, view.uncovered(now), &view.spends.last());
-    let spare = view.wallet.demand.payable.checked_sub(view.marks.low.saturating_add(status.waiting_sompi.0));
+    let demand = &view.wallet.demand;
+    // An accepted payment stops waiting before the UTXOs show that it was paid.
+    let kept = view.marks.low.saturating_add(status.waiting_sompi.0).saturating_add(demand.paid_out);
+    let spare = demand.payable.checked_sub(kept);
     shared.change(|view| view.spends.judge(spare, view.marks.high, now));
 }
 

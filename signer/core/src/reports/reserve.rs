@@ -23,7 +23,9 @@ pub struct ReserveView {
 pub struct Demand {
     /// The most that the group's UTXOs can pay, after fees and without dust.
     pub payable: Sompi,
-    /// The sum of the requests that do not exceed that amount.
+    /// The part of `payable` that accepted transactions have paid out since the UTXOs were last read.
+    pub paid_out: Sompi,
+    /// The sum of the requests that do not exceed `payable`.
     pub affordable: Sompi,
     /// The amount and the deadline of each other request.
     pub larger: Vec<(Sompi, Option<UnixSeconds>)>,
@@ -52,8 +54,8 @@ impl<R: Rules> Coordinator<R> {
     pub fn demand(&self, reserve: &Script) -> Demand {
         let payable = self.chain.funds_now(&self.setup.group).everything;
         let spare = self.facts().spare_for(reserve, None, &[]).unwrap_or_default();
-        let mut demand =
-            Demand { payable, spare, largest_open: self.events.owed.largest(), ..Demand::default() };
+        let (paid_out, largest_open) = (self.chain.unread_outflow(), self.events.owed.largest());
+        let mut demand = Demand { payable, paid_out, spare, largest_open, ..Demand::default() };
         for session in self.events.waiting.iter().filter_map(|event| self.events.sessions.get(event)) {
             let Payment { recipient, amount, .. } = &session.event.payment;
             if session.verdict != Some(Verdict::Allow) || recipient == reserve {

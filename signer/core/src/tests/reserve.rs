@@ -314,6 +314,29 @@ fn a_payment_is_not_spare_while_the_wallet_lags_or_after_a_reorganisation() {
 }
 
 #[test]
+fn payments_count_as_paid_out_from_their_acceptance_until_the_wallet_shows_them() {
+    let mut signer = knowing(with_low(1), &[]);
+    let paid_out = |signer: &Signer| signer.coordinator.demand(&script(OLD)).paid_out;
+    let first = proposal_from(&signer, &event(1), 10);
+    let change = view_of(10_000, signer.made_by(&first, 100));
+    let second = draft(&signer.group, &change, &[event_of(2, 2 * KAS).payment]).unwrap();
+    let left_after = |proposal| signer.made_by(proposal, 100).iter().map(|coin| coin.amount.0).sum::<u64>();
+    let (input, unspent) = (first.inputs[0].amount.0, signer.made_by(&second, 101));
+    let expected = [&first, &second].map(|proposal| Sompi(input - left_after(proposal)));
+
+    signer.accept(1, 100, 101, &[&first]);
+    assert_eq!(paid_out(&signer), expected[0]);
+    signer.accept(2, 101, 102, &[&second]);
+    assert_eq!(paid_out(&signer), expected[1]);
+    signer.reorganise(2, 102);
+    assert_eq!(paid_out(&signer), expected[0]);
+
+    signer.accept(3, 102, 103, &[&second]);
+    signer.wallet_at(103, unspent);
+    assert_eq!(paid_out(&signer), Sompi::ZERO);
+}
+
+#[test]
 fn the_higher_low_mark_holds_during_a_timelock() {
     let held = Some(DenialCode::VolumeExceeded);
     for (old, new, afterwards) in [(55, 1, None), (1, 55, held)] {

@@ -113,6 +113,23 @@ impl Chain {
         self.available.unwrap_or_else(anew)
     }
 
+    /// By how much the wallet's sum falls once it shows the transactions that spend `leaving`, or their change.
+    pub(crate) fn unread_outflow(&self) -> Sompi {
+        let mut spenders = Vec::from_iter(self.leaving.iter().filter_map(|coin| self.spent.get(coin)));
+        let (mut counted, mut change) = (BTreeSet::new(), Sompi::ZERO);
+        while let Some(id) = spenders.pop() {
+            let Some(record) = self.accepted.get(id).filter(|_| counted.insert(id)) else { continue };
+            for &(index, amount) in &record.pays {
+                match self.spent.get(&Outpoint { transaction: *id, index }) {
+                    Some(spender) => spenders.push(spender),
+                    None => change = change.saturating_add(amount),
+                }
+            }
+        }
+        let leaving = sum(self.leaving.iter().filter_map(|coin| self.view.coins.get(coin)));
+        leaving.checked_sub(change).unwrap_or(Sompi::ZERO)
+    }
+
     pub(crate) fn set_covenant_coins(&mut self, coins: Vec<Outpoint>) {
         self.covenant_coins = coins;
     }
