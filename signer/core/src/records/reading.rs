@@ -52,11 +52,13 @@ impl Records {
         let outbox = self.outbox.iter().filter(|(id, record)| {
             **id != record.transaction.id() || record.proposal != record.transaction.proposal.id()
         });
+        let statements = self.statements.iter().filter(|((event, _), said)| *event != said.claim.event);
         let misplaced = approvals
             .map(|(number, _)| (Family::Approval, number.to_string()))
             .chain(partials.map(|(id, _)| (Family::Partial, id.to_string())))
             .chain(events.map(|(key, _)| (Family::Event, key.to_string())))
             .chain(outbox.map(|(id, _)| (Family::Outbox, id.to_string())))
+            .chain(statements.map(|((event, _), _)| (Family::Chain, event.to_string())))
             .next();
         misplaced.map_or(Ok(()), |(family, key)| Err(RecordError::Damaged { family, key }))
     }

@@ -3,10 +3,11 @@
 use super::*;
 use crate::values::{BlockId, Intervention, InterventionKind, Ruling, Says, UnixSeconds};
 use crate::{
+    messages::{Ended, FinalClaim},
     records::{Gap, Known},
     tests::kit::event,
 };
-use igra_group::ConfigDigest;
+use igra_group::{ConfigDigest, MemberIndex};
 use igra_tx::{Outpoint, ProposalId, TransactionId};
 use proptest::prelude::*;
 
@@ -73,6 +74,18 @@ fn a_record_under_the_key_of_another_is_damaged() {
     let row = |key| stored(Row::event(&key, &record, true));
     assert!(Records::read([row(mine)]).is_ok());
     let damaged = RecordError::Damaged { family: Family::Event, key: other.to_string() };
+    assert_eq!(Records::read([row(other)]).err(), Some(damaged));
+}
+
+#[test]
+fn a_statement_under_the_key_of_another_event_is_damaged() {
+    let (mine, other) = (event(1).payment.event, event(2).payment.event);
+    let ended = Some(Ended { kind: None, daa_score: 5, spends: Vec::new() });
+    let claim = FinalClaim { event: mine, transaction: TransactionId::from_bytes([1; 32]), ended };
+    let statement = Statement { claim, envelope: Vec::new() };
+    let row = |key| stored(Row::statement(&key, MemberIndex(0), &statement));
+    assert!(Records::read([row(mine)]).is_ok());
+    let damaged = RecordError::Damaged { family: Family::Chain, key: other.to_string() };
     assert_eq!(Records::read([row(other)]).err(), Some(damaged));
 }
 
