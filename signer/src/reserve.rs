@@ -50,8 +50,8 @@ impl SharedReserve {
         });
     }
 
-    pub(crate) fn note_spend(&self, spend: ReserveSpend, at: UnixSeconds) {
-        self.change(|view| view.spends.note(spend, at));
+    pub(crate) fn note_spend(&self, spend: ReserveSpend, at: UnixSeconds, daa_score: u64) {
+        self.change(|view| view.spends.note(spend, at, daa_score));
     }
 
     pub(crate) fn note_transaction(&self, transaction: &AcceptedTransaction, at: UnixSeconds) {

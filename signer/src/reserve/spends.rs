@@ -6,12 +6,12 @@ use igra_tx::{ProposalKind, payload};
 
 use crate::chain::ReserveSpend;
 
-/// A refill is judged this long after its block, when the group's balance includes it.
+/// A refill is judged this long after its block, or later if the group's UTXOs were not read since.
 const JUDGED_AFTER_SECONDS: u64 = 10;
 /// A need explains the refills of this long afterwards. An older refill is not judged, because the balance has moved on.
 const RECENT_SECONDS: u64 = 120;
 
-#[derive(Clone, Copy, Debug, Default)]
+#[derive(Clone, Debug, Default)]
 pub(super) struct Spends {
     refill: Option<UnixSeconds>,
     unneeded_refill: Option<UnixSeconds>,
@@ -21,8 +21,16 @@ pub(super) struct Spends {
     outside_spend: Option<UnixSeconds>,
     frozen_since: Option<UnixSeconds>,
     last_needed: Option<UnixSeconds>,
-    /// The time of the first refill that is not judged yet, and the sum of all such refills.
-    unjudged: Option<(UnixSeconds, Sompi)>,
+    /// The oldest comes first.
+    unjudged: Vec<Refill>,
+}
+
+#[derive(Clone, Copy, Debug)]
+struct Refill {
+    amount: Sompi,
+    at: UnixSeconds,
+    /// Of the block that accepted it.
+    daa_score: u64,
 }
 
 impl Spends {
@@ -31,7 +39,7 @@ impl Spends {
     }
 
     /// A spend counts even if a reorganisation undoes it, because somebody has signed it.
-    pub(super) fn note(&mut self, spend: ReserveSpend, at: UnixSeconds) {
+    pub(super) fn note(&mut self, spend: ReserveSpend, at: UnixSeconds, daa_score: u64) {
         match spend {
             ReserveSpend::Lock => self.lock = Some(at),
             ReserveSpend::Take => self.take = Some(at),
@@ -40,8 +48,7 @@ impl Spends {
                 if self.frozen_since.is_some_and(|since| since <= at) {
                     self.frozen_refill = Some(at);
                 }
-                let (_, sum) = self.unjudged.get_or_insert((at, Sompi::ZERO));
-                *sum = sum.saturating_add(amount);
+                self.unjudged.push(Refill { amount, at, daa_score });
             }
         }
     }
@@ -59,18 +66,22 @@ impl Spends {
     }
 
     /// `spare` is what the group has above `low` and its waiting payments. It is None while the group needs a refill.
-    pub(super) fn judge(&mut self, spare: Option<Sompi>, high: Sompi, now: UnixSeconds) {
+    /// It includes the refills before the DAA score `read_at`, and these are judged together.
+    pub(super) fn judge(&mut self, spare: Option<Sompi>, read_at: u64, high: Sompi, now: UnixSeconds) {
         let age = |at: UnixSeconds| now.0.saturating_sub(at.0);
         if spare.is_none() {
             self.last_needed = Some(now);
         }
-        let Some((at, sum)) = self.unjudged.take_if(|(at, _)| age(*at) >= JUDGED_AFTER_SECONDS) else {
-            return;
-        };
+        self.unjudged.retain(|refill| age(refill.at) <= RECENT_SECONDS);
+        let read = self.unjudged.iter().take_while(|refill| refill.daa_score < read_at).count();
+        let first = self.unjudged[..read].first().map(|refill| refill.at);
+        let Some(at) = first.filter(|at| age(*at) >= JUDGED_AFTER_SECONDS) else { return };
+        let sum =
+            self.unjudged.drain(..read).fold(Sompi::ZERO, |sum, refill| sum.saturating_add(refill.amount));
         // The job can end a need before this member notices it. The group then depends on the refill.
         let was_needed = spare < Some(sum) || self.last_needed.is_some_and(|at| age(at) <= RECENT_SECONDS);
         let is_oversized = spare.is_some_and(|spare| spare.min(sum) > high);
-        if (!was_needed || is_oversized) && age(at) <= RECENT_SECONDS {
+        if !was_needed || is_oversized {
             self.unneeded_refill = Some(at);
         }
     }
@@ -94,6 +105,7 @@ mod tests {
 
     use super::*;
 
+    const BLOCK: u64 = 7_000;
     const HIGH: Sompi = Sompi(600);
     const REFILL: ReserveSpend = ReserveSpend::Refill(Sompi(50));
 
@@ -107,24 +119,39 @@ mod tests {
             (Some(0), 100, 2_000, false),
         ] {
             let mut spends = Spends::default();
-            spends.judge(spare_before.map(Sompi), HIGH, UnixSeconds(990));
-            spends.note(REFILL, UnixSeconds(1_000));
-            spends.note(REFILL, UnixSeconds(1_001));
+            spends.judge(spare_before.map(Sompi), BLOCK + 1, HIGH, UnixSeconds(990));
+            spends.note(REFILL, UnixSeconds(1_000), BLOCK);
+            spends.note(REFILL, UnixSeconds(1_001), BLOCK);
 
-            spends.judge(Some(Sompi(spare_after)), HIGH, UnixSeconds(judged_at));
+            spends.judge(Some(Sompi(spare_after)), BLOCK + 1, HIGH, UnixSeconds(judged_at));
 
             assert_eq!(spends.unneeded_refill.is_some(), is_unneeded, "{spends:?}");
         }
     }
 
     #[test]
+    fn a_refill_is_judged_only_by_utxos_that_were_read_after_it() {
+        let mut spends = Spends::default();
+        spends.judge(None, BLOCK, HIGH, UnixSeconds(990));
+        spends.note(REFILL, UnixSeconds(1_000), BLOCK);
+        spends.note(ReserveSpend::Refill(Sompi(5_000)), UnixSeconds(1_009), BLOCK + 90);
+        spends.judge(Some(Sompi(0)), BLOCK, HIGH, UnixSeconds(1_010));
+        spends.judge(Some(Sompi(50)), BLOCK + 50, HIGH, UnixSeconds(1_020));
+        assert_eq!(spends.unneeded_refill, None);
+
+        spends.judge(Some(Sompi(5_050)), BLOCK + 350, HIGH, UnixSeconds(1_035));
+
+        assert_eq!(spends.unneeded_refill, Some(UnixSeconds(1_009)));
+    }
+
+    #[test]
     fn a_large_refill_is_unneeded_unless_payments_use_it() {
         for (spare, is_unneeded) in [(4_900, true), (200, false)] {
             let mut spends = Spends::default();
-            spends.judge(None, HIGH, UnixSeconds(990));
-            spends.note(ReserveSpend::Refill(Sompi(5_000)), UnixSeconds(1_000));
+            spends.judge(None, BLOCK + 1, HIGH, UnixSeconds(990));
+            spends.note(ReserveSpend::Refill(Sompi(5_000)), UnixSeconds(1_000), BLOCK);
 
-            spends.judge(Some(Sompi(spare)), HIGH, UnixSeconds(1_010));
+            spends.judge(Some(Sompi(spare)), BLOCK + 1, HIGH, UnixSeconds(1_010));
 
             assert_eq!(spends.unneeded_refill.is_some(), is_unneeded);
         }
@@ -161,12 +188,12 @@ mod tests {
         let mut spends = Spends::default();
         spends.note_freeze(true, UnixSeconds(100));
         spends.note_freeze(true, UnixSeconds(120));
-        spends.note(REFILL, UnixSeconds(99));
+        spends.note(REFILL, UnixSeconds(99), BLOCK);
         assert_eq!(spends.frozen_refill, None);
 
-        spends.note(REFILL, UnixSeconds(110));
+        spends.note(REFILL, UnixSeconds(110), BLOCK);
         spends.note_freeze(false, UnixSeconds(130));
-        spends.note(REFILL, UnixSeconds(140));
+        spends.note(REFILL, UnixSeconds(140), BLOCK);
 
         assert_eq!(spends.frozen_refill, Some(UnixSeconds(110)));
     }

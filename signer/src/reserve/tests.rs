@@ -104,8 +104,9 @@ fn a_refill_was_needed_if_a_payment_has_used_it_that_the_utxos_do_not_show_yet()
     for (paid_out, is_unneeded) in [(refill, false), (Sompi::ZERO, true)] {
         let (shared, mut demand) = (funded(10_000, 0, NOW), Demand::default());
         (demand.payable, demand.paid_out) = (MARKS.target.saturating_add(refill), paid_out);
+        demand.read_at_daa = DAA_SCORE + 1;
         shared.note_wallet(Wallet { demand, deposit_depth: 1_000 }, false, NOW);
-        shared.note_spend(ReserveSpend::Refill(refill), NOW);
+        shared.note_spend(ReserveSpend::Refill(refill), NOW, DAA_SCORE);
 
         report(&shared, &ReserveGauges::new(Metrics::new().registry()), UnixSeconds(NOW.0 + 10));
 
@@ -118,7 +119,7 @@ fn a_refill_was_needed_if_a_payment_has_used_it_that_the_utxos_do_not_show_yet()
 fn the_metrics_are_in_the_reference_and_go_with_the_reserve() {
     let (shared, metrics) = (funded(10_000, 7, NOW), Metrics::new());
     let gauges = ReserveGauges::new(metrics.registry());
-    shared.note_spend(ReserveSpend::Lock, NOW);
+    shared.note_spend(ReserveSpend::Lock, NOW, DAA_SCORE);
 
     report(&shared, &gauges, NOW);
 

@@ -19,7 +19,7 @@ pub(crate) fn witness(books: Arc<Books>, reserve: SharedReserve, network: Networ
     let tell = move |witnessed: Witnessed| {
         let noted = match witnessed {
             Witnessed::ReserveSpent { block, spend } => {
-                return reserve.note_spend(spend, time(block));
+                return reserve.note_spend(spend, time(block), block.daa_score);
             }
             Witnessed::Unread { to } => books.note_unread(moment(to)),
             Witnessed::Blocks { after, removed, joined, transactions } => {

@@ -23,7 +23,9 @@ pub struct ReserveView {
 pub struct Demand {
     /// The most that the group's UTXOs can pay, after fees and without dust.
     pub payable: Sompi,
-    /// The part of `payable` that accepted transactions have paid out since the UTXOs were last read.
+    /// The DAA score at which those UTXOs were read.
+    pub read_at_daa: u64,
+    /// The part of `payable` that accepted transactions have paid out since then.
     pub paid_out: Sompi,
     /// The sum of the requests that do not exceed `payable`.
     pub affordable: Sompi,
@@ -54,8 +56,9 @@ impl<R: Rules> Coordinator<R> {
     pub fn demand(&self, reserve: &Script) -> Demand {
         let payable = self.chain.funds_now(&self.setup.group).everything;
         let spare = self.facts().spare_for(reserve, None, &[]).unwrap_or_default();
-        let (paid_out, largest_open) = (self.chain.unread_outflow(), self.events.owed.largest());
-        let mut demand = Demand { payable, paid_out, spare, largest_open, ..Demand::default() };
+        let (read_at_daa, paid_out) = (self.chain.view.virtual_daa, self.chain.unread_outflow());
+        let largest_open = self.events.owed.largest();
+        let mut demand = Demand { payable, read_at_daa, paid_out, spare, largest_open, ..Demand::default() };
         for session in self.events.waiting.iter().filter_map(|event| self.events.sessions.get(event)) {
             let Payment { recipient, amount, .. } = &session.event.payment;
             if session.verdict != Some(Verdict::Allow) || recipient == reserve {

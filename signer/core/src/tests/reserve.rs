@@ -332,6 +332,7 @@ fn payments_count_as_paid_out_from_their_acceptance_until_the_wallet_shows_them(
     assert_eq!(paid_out(&signer), expected[0]);
 
     signer.accept(3, 102, 103, &[&second]);
+    assert_eq!(signer.coordinator.demand(&script(OLD)).read_at_daa, 100);
     signer.wallet_at(103, unspent);
     assert_eq!(paid_out(&signer), Sompi::ZERO);
 }
