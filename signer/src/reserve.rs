@@ -11,12 +11,12 @@ pub(crate) mod watcher;
 
 use std::sync::Arc;
 
-use igra_core::{AcceptedTransaction, UnixSeconds};
+use igra_core::{AcceptedTransaction, BlockId, UnixSeconds};
 use igra_scripts::reserve::Reserve;
 use tokio::sync::watch;
 
 pub(crate) use self::view::{Marks, View, Wallet, warning};
-use crate::chain::ReserveSpend;
+use crate::chain::{Place, ReserveSpend};
 
 /// The view of the reserve in force, if there is one. Clones share it.
 #[derive(Clone, Debug, Default)]
@@ -50,8 +50,16 @@ impl SharedReserve {
         });
     }
 
-    pub(crate) fn note_spend(&self, spend: ReserveSpend, at: UnixSeconds, daa_score: u64) {
-        self.change(|view| view.spends.note(spend, at, daa_score));
+    pub(crate) fn note_spend(&self, spend: ReserveSpend, block: Place, at: UnixSeconds) {
+        self.change(|view| view.spends.note(spend, block, at));
+    }
+
+    pub(crate) fn note_removed(&self, blocks: &[BlockId]) {
+        self.change(|view| view.spends.note_removed(blocks));
+    }
+
+    pub(crate) fn note_coins_read(&self, began: u64, ended: u64) {
+        self.change(|view| view.spends.note_coins_read(began, ended));
     }
 
     pub(crate) fn note_transaction(&self, transaction: &AcceptedTransaction, at: UnixSeconds) {

@@ -129,6 +129,11 @@ impl Coins {
         self.last.is_some()
     }
 
+    /// The node's DAA score when the last read began.
+    pub(super) fn read_from(&self) -> u64 {
+        self.last.as_ref().map_or(0, |last| last.virtual_daa)
+    }
+
     /// Asks the node whether it shows no coin at all.
     pub(super) async fn are_none(&self, line: &Line) -> Result<bool, NodeError> {
         match wallet::utxos(&line.for_purpose(Purpose::Coins), &self.wallet.addresses).await {

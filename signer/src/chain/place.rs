@@ -3,7 +3,7 @@
 use igra_core::{BlockId, UnixSeconds};
 
 /// A block of the virtual chain.
-#[derive(Clone, Copy)]
+#[derive(Clone, Copy, Debug)]
 pub(crate) struct Place {
     pub block: BlockId,
     pub daa_score: u64,

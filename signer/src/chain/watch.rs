@@ -242,6 +242,8 @@ impl Watch {
             for input in inputs {
                 if let Input::Wallet(wallet) = &input {
                     self.concern.own_coins.note_wallet(&wallet.coins);
+                    let (began, ended) = (self.coins.read_from(), wallet.virtual_daa);
+                    (self.witness.tell)(Witnessed::CoinsRead { began, ended });
                 }
                 self.tell(input).await?;
             }

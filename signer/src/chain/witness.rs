@@ -24,6 +24,8 @@ pub(crate) enum Witnessed {
     Unread { to: Place },
     /// This block accepted a spend from the reserve.
     ReserveSpent { block: Place, spend: ReserveSpend },
+    /// The node showed the group's coins at some moment between these two DAA scores.
+    CoinsRead { began: u64, ended: u64 },
 }
 
 /// An accepted transaction that changed the group's coins.

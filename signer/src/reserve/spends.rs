@@ -1,10 +1,10 @@
 //! Remembers when the reserve was last spent in each way, and finds the refills that the job would not have made.
 
-use igra_core::{AcceptedTransaction, UnixSeconds};
+use igra_core::{AcceptedTransaction, BlockId, UnixSeconds};
 use igra_group::Sompi;
 use igra_tx::{ProposalKind, payload};
 
-use crate::chain::ReserveSpend;
+use crate::chain::{Place, ReserveSpend};
 
 /// A refill is judged this long after its block, or later if the group's UTXOs were not read since.
 const JUDGED_AFTER_SECONDS: u64 = 10;
@@ -29,8 +29,9 @@ pub(super) struct Spends {
 struct Refill {
     amount: Sompi,
     at: UnixSeconds,
-    /// Of the block that accepted it.
-    daa_score: u64,
+    block: Place,
+    /// The DAA score of the first read of the group's UTXOs that is sure to include it.
+    read_at: Option<u64>,
 }
 
 impl Spends {
@@ -39,7 +40,7 @@ impl Spends {
     }
 
     /// A spend counts even if a reorganisation undoes it, because somebody has signed it.
-    pub(super) fn note(&mut self, spend: ReserveSpend, at: UnixSeconds, daa_score: u64) {
+    pub(super) fn note(&mut self, spend: ReserveSpend, block: Place, at: UnixSeconds) {
         match spend {
             ReserveSpend::Lock => self.lock = Some(at),
             ReserveSpend::Take => self.take = Some(at),
@@ -48,8 +49,20 @@ impl Spends {
                 if self.frozen_since.is_some_and(|since| since <= at) {
                     self.frozen_refill = Some(at);
                 }
-                self.unjudged.push(Refill { amount, at, daa_score });
+                self.unjudged.push(Refill { amount, at, block, read_at: None });
             }
+        }
+    }
+
+    /// A refill of these blocks is noted again when another block accepts it, and must count only once.
+    pub(super) fn note_removed(&mut self, blocks: &[BlockId]) {
+        self.unjudged.retain(|refill| !blocks.contains(&refill.block.block));
+    }
+
+    /// A read of the group's UTXOs can lack the refills that were accepted while it was under way.
+    pub(super) fn note_coins_read(&mut self, began: u64, ended: u64) {
+        for refill in self.unjudged.iter_mut().filter(|refill| refill.block.daa_score < began) {
+            refill.read_at.get_or_insert(ended);
         }
     }
 
@@ -66,14 +79,15 @@ impl Spends {
     }
 
     /// `spare` is what the group has above `low` and its waiting payments. It is None while the group needs a refill.
-    /// It includes the refills before the DAA score `read_at`, and these are judged together.
+    /// It comes from the read at the DAA score `read_at`. The refills that this read includes are judged together.
     pub(super) fn judge(&mut self, spare: Option<Sompi>, read_at: u64, high: Sompi, now: UnixSeconds) {
         let age = |at: UnixSeconds| now.0.saturating_sub(at.0);
         if spare.is_none() {
             self.last_needed = Some(now);
         }
         self.unjudged.retain(|refill| age(refill.at) <= RECENT_SECONDS);
-        let read = self.unjudged.iter().take_while(|refill| refill.daa_score < read_at).count();
+        let is_read = |refill: &&Refill| refill.read_at.is_some_and(|first| first <= read_at);
+        let read = self.unjudged.iter().take_while(is_read).count();
         let first = self.unjudged[..read].first().map(|refill| refill.at);
         let Some(at) = first.filter(|at| age(*at) >= JUDGED_AFTER_SECONDS) else { return };
         let sum =
@@ -104,10 +118,17 @@ mod tests {
     use igra_tx::{EventKey, Output, Script, TransactionId};
 
     use super::*;
+    use crate::reserve::tests::block;
 
-    const BLOCK: u64 = 7_000;
+    const DAA: u64 = 7_000;
     const HIGH: Sompi = Sompi(600);
     const REFILL: ReserveSpend = ReserveSpend::Refill(Sompi(50));
+
+    /// Judges by a read that took no time.
+    fn judge(spends: &mut Spends, spare: Option<u64>, read_at: u64, now: u64) {
+        spends.note_coins_read(read_at, read_at);
+        spends.judge(spare.map(Sompi), read_at, HIGH, UnixSeconds(now));
+    }
 
     #[test]
     fn a_refill_is_unneeded_only_if_the_group_had_enough_without_it() {
@@ -119,11 +140,11 @@ mod tests {
             (Some(0), 100, 2_000, false),
         ] {
             let mut spends = Spends::default();
-            spends.judge(spare_before.map(Sompi), BLOCK + 1, HIGH, UnixSeconds(990));
-            spends.note(REFILL, UnixSeconds(1_000), BLOCK);
-            spends.note(REFILL, UnixSeconds(1_001), BLOCK);
+            judge(&mut spends, spare_before, DAA, 990);
+            spends.note(REFILL, block(DAA), UnixSeconds(1_000));
+            spends.note(REFILL, block(DAA), UnixSeconds(1_001));
 
-            spends.judge(Some(Sompi(spare_after)), BLOCK + 1, HIGH, UnixSeconds(judged_at));
+            judge(&mut spends, Some(spare_after), DAA + 1, judged_at);
 
             assert_eq!(spends.unneeded_refill.is_some(), is_unneeded, "{spends:?}");
         }
@@ -132,26 +153,55 @@ mod tests {
     #[test]
     fn a_refill_is_judged_only_by_utxos_that_were_read_after_it() {
         let mut spends = Spends::default();
-        spends.judge(None, BLOCK, HIGH, UnixSeconds(990));
-        spends.note(REFILL, UnixSeconds(1_000), BLOCK);
-        spends.note(ReserveSpend::Refill(Sompi(5_000)), UnixSeconds(1_009), BLOCK + 90);
-        spends.judge(Some(Sompi(0)), BLOCK, HIGH, UnixSeconds(1_010));
-        spends.judge(Some(Sompi(50)), BLOCK + 50, HIGH, UnixSeconds(1_020));
+        judge(&mut spends, None, DAA, 990);
+        spends.note(REFILL, block(DAA), UnixSeconds(1_000));
+        spends.note(ReserveSpend::Refill(Sompi(5_000)), block(DAA + 90), UnixSeconds(1_009));
+        judge(&mut spends, Some(0), DAA, 1_010);
+        judge(&mut spends, Some(50), DAA + 50, 1_020);
         assert_eq!(spends.unneeded_refill, None);
 
-        spends.judge(Some(Sompi(5_050)), BLOCK + 350, HIGH, UnixSeconds(1_035));
+        judge(&mut spends, Some(5_050), DAA + 350, 1_035);
 
         assert_eq!(spends.unneeded_refill, Some(UnixSeconds(1_009)));
+    }
+
+    #[test]
+    fn a_refill_during_a_read_waits_until_the_next_read_has_reached_the_core() {
+        let mut spends = Spends::default();
+        spends.note(REFILL, block(DAA), UnixSeconds(1_000));
+        spends.note_coins_read(DAA - 10, DAA + 10);
+        spends.judge(Some(Sompi(20)), DAA + 10, HIGH, UnixSeconds(1_010));
+        spends.note_coins_read(DAA + 290, DAA + 310);
+        spends.judge(Some(Sompi(20)), DAA + 10, HIGH, UnixSeconds(1_031));
+
+        spends.judge(Some(Sompi(70)), DAA + 310, HIGH, UnixSeconds(1_032));
+
+        assert_eq!(spends.unneeded_refill, Some(UnixSeconds(1_000)));
+    }
+
+    #[test]
+    fn a_reorganisation_leaves_the_refills_of_other_blocks_to_be_judged() {
+        for (spare, is_unneeded) in [(100, true), (99, false)] {
+            let mut spends = Spends::default();
+            for daa_score in [DAA, DAA + 1, DAA + 2] {
+                spends.note(REFILL, block(daa_score), UnixSeconds(1_000));
+            }
+            spends.note_removed(&[block(DAA + 1).block]);
+
+            judge(&mut spends, Some(spare), DAA + 3, 1_010);
+
+            assert_eq!(spends.unneeded_refill.is_some(), is_unneeded);
+        }
     }
 
     #[test]
     fn a_large_refill_is_unneeded_unless_payments_use_it() {
         for (spare, is_unneeded) in [(4_900, true), (200, false)] {
             let mut spends = Spends::default();
-            spends.judge(None, BLOCK + 1, HIGH, UnixSeconds(990));
-            spends.note(ReserveSpend::Refill(Sompi(5_000)), UnixSeconds(1_000), BLOCK);
+            judge(&mut spends, None, DAA, 990);
+            spends.note(ReserveSpend::Refill(Sompi(5_000)), block(DAA), UnixSeconds(1_000));
 
-            spends.judge(Some(Sompi(spare)), BLOCK + 1, HIGH, UnixSeconds(1_010));
+            judge(&mut spends, Some(spare), DAA + 1, 1_010);
 
             assert_eq!(spends.unneeded_refill.is_some(), is_unneeded);
         }
@@ -188,12 +238,12 @@ mod tests {
         let mut spends = Spends::default();
         spends.note_freeze(true, UnixSeconds(100));
         spends.note_freeze(true, UnixSeconds(120));
-        spends.note(REFILL, UnixSeconds(99), BLOCK);
+        spends.note(REFILL, block(DAA), UnixSeconds(99));
         assert_eq!(spends.frozen_refill, None);
 
-        spends.note(REFILL, UnixSeconds(110), BLOCK);
+        spends.note(REFILL, block(DAA), UnixSeconds(110));
         spends.note_freeze(false, UnixSeconds(130));
-        spends.note(REFILL, UnixSeconds(140), BLOCK);
+        spends.note(REFILL, block(DAA), UnixSeconds(140));
 
         assert_eq!(spends.frozen_refill, Some(UnixSeconds(110)));
     }

@@ -106,7 +106,8 @@ fn a_refill_was_needed_if_a_payment_has_used_it_that_the_utxos_do_not_show_yet()
         (demand.payable, demand.paid_out) = (MARKS.target.saturating_add(refill), paid_out);
         demand.read_at_daa = DAA_SCORE + 1;
         shared.note_wallet(Wallet { demand, deposit_depth: 1_000 }, false, NOW);
-        shared.note_spend(ReserveSpend::Refill(refill), NOW, DAA_SCORE);
+        shared.note_spend(ReserveSpend::Refill(refill), block(DAA_SCORE), NOW);
+        shared.note_coins_read(DAA_SCORE + 1, DAA_SCORE + 1);
 
         report(&shared, &ReserveGauges::new(Metrics::new().registry()), UnixSeconds(NOW.0 + 10));
 
@@ -119,7 +120,7 @@ fn a_refill_was_needed_if_a_payment_has_used_it_that_the_utxos_do_not_show_yet()
 fn the_metrics_are_in_the_reference_and_go_with_the_reserve() {
     let (shared, metrics) = (funded(10_000, 7, NOW), Metrics::new());
     let gauges = ReserveGauges::new(metrics.registry());
-    shared.note_spend(ReserveSpend::Lock, NOW, DAA_SCORE);
+    shared.note_spend(ReserveSpend::Lock, block(DAA_SCORE), NOW);
 
     report(&shared, &gauges, NOW);
 
@@ -186,4 +187,8 @@ fn utxo(script: &Script, amount: Sompi, daa_score: u64) -> Coin {
 
 const fn kas(kas: u64) -> Sompi {
     Sompi(kas * SOMPI_PER_KAS)
+}
+
+pub(super) fn block(daa_score: u64) -> Place {
+    Place { block: BlockId::from_bytes([daa_score as u8; 32]), daa_score, blue_score: daa_score, made: NOW }
 }

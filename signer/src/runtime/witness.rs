@@ -18,11 +18,11 @@ pub(crate) fn witness(books: Arc<Books>, reserve: SharedReserve, network: Networ
     let watched = reserve.clone();
     let tell = move |witnessed: Witnessed| {
         let noted = match witnessed {
-            Witnessed::ReserveSpent { block, spend } => {
-                return reserve.note_spend(spend, time(block), block.daa_score);
-            }
+            Witnessed::ReserveSpent { block, spend } => return reserve.note_spend(spend, block, time(block)),
+            Witnessed::CoinsRead { began, ended } => return reserve.note_coins_read(began, ended),
             Witnessed::Unread { to } => books.note_unread(moment(to)),
             Witnessed::Blocks { after, removed, joined, transactions } => {
+                reserve.note_removed(&removed);
                 transactions
                     .iter()
                     .for_each(|seen| reserve.note_transaction(&seen.transaction, time(seen.block)));

@@ -1,7 +1,7 @@
 //! Tests what the signers report about their reserve. No refill job runs.
 
 use igra_devnet::{
-    p2sh,
+    Seen, p2sh,
     reserve::{ReserveOptions, TestReserve, submit_unchecked_refill},
 };
 use igra_group::{SOMPI_PER_KAS, Sompi};
@@ -84,6 +84,26 @@ async fn dust_makes_the_balances_stale_but_hides_no_spend_and_stops_no_payment()
     world.node.mine(2).await.unwrap();
     lock(&world, &reserve).await;
     has_seen(&world, 0, "lock").await;
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_refill_that_a_reorganisation_moves_to_another_block_counts_once() {
+    // The group has more than `low` without the refill, but not without twice its amount.
+    let coins = vec![Sompi(150 * SOMPI_PER_KAS)];
+    let (world, reserve) = with_empty_reserve(Plan { coins, ..Plan::default() }).await;
+    reserve.fund(&world.node).await.unwrap();
+    let refill = refill(&world, &reserve).await;
+    has_seen(&world, 0, "refill").await;
+    let Seen::Accepted(first) = world.node.transaction(&refill).await.unwrap() else {
+        panic!("the refill was not accepted");
+    };
+
+    let depth = world.node.state().await.unwrap().virtual_daa_score - first.daa_score + 10;
+    world.node.reorg(depth as usize, &[]).await.unwrap();
+
+    has_seen(&world, 0, "unneeded_refill").await;
+    assert!(world.accepting_block(&refill).await.is_some_and(|block| block != first.block));
     world.stop().await;
 }
 
