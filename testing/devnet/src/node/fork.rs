@@ -45,15 +45,20 @@ impl Node {
         Ok(())
     }
 
-    /// Connects the two nodes. From now on each hears of the other's blocks and transactions. It hears of older blocks
-    /// with the next new one.
+    /// Connects two nodes without peers. From now on each hears of the other's blocks and transactions.
     pub async fn connect(&self, other: &Self) -> anyhow::Result<()> {
-        self.connect_to(other.options.p2p.context("a started node has an address for others")?).await
+        self.connect_to(other.options.p2p.context("a started node has an address for others")?).await?;
+        // A node announces a block only to the peers that it lists, and the two do not list each other at the same time.
+        other.await_peer().await
     }
 
-    /// The same with the node at an address.
+    /// Connects to the node at an address, which may not announce its next blocks yet.
     pub(crate) async fn connect_to(&self, address: SocketAddr) -> anyhow::Result<()> {
         self.dial(address).await?;
+        self.await_peer().await
+    }
+
+    async fn await_peer(&self) -> anyhow::Result<()> {
         let rpc = self.rpc().await?;
         let deadline = Instant::now() + CONNECTED_WITHIN;
         while rpc.get_connected_peer_info().await?.peer_info.is_empty() {

@@ -55,7 +55,7 @@ impl Edge {
             let left = patience.saturating_sub(start.elapsed());
             let input = timeout(left, self.inputs.recv())
                 .await
-                .expect("no such input came in time")
+                .unwrap_or_else(|_| panic!("no such input came in time: {:?}", self.chain.health().get()))
                 .expect("the edge runs");
             if let Input::Chain(update) = &input {
                 self.cursor = Some(update.cursor);
