@@ -15,8 +15,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: igra-operator-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: igra-operator-0.4.0
 spec:
   podSelector:
     matchLabels:
@@ -57,8 +57,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: igra-operator-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: igra-operator-0.4.0
 spec:
   maxUnavailable: 1
   unhealthyPodEvictionPolicy: AlwaysAllow
@@ -77,8 +77,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: igra-operator-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: igra-operator-0.4.0
 automountServiceAccountToken: false
 ---
 # Source: igra-operator/templates/crds/grouppolicies.igra.dev.yaml
@@ -4054,8 +4054,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: igra-operator-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: igra-operator-0.4.0
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
 - apiGroups: [igra.dev]
@@ -4071,8 +4071,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: igra-operator-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: igra-operator-0.4.0
 rules:
 - apiGroups: [igra.dev]
   resources: [signergroups]
@@ -4123,8 +4123,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: igra-operator-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: igra-operator-0.4.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -4144,8 +4144,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: igra-operator-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: igra-operator-0.4.0
 rules:
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
@@ -4165,8 +4165,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: igra-operator-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: igra-operator-0.4.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -4186,8 +4186,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: igra-operator-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: igra-operator-0.4.0
 spec:
   replicas: 2
   # Operators of two versions must not take turns, because each would restart the signers with its own settings.
@@ -4202,8 +4202,8 @@ spec:
         app.kubernetes.io/instance: igra
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: igra-operator
-        app.kubernetes.io/version: 0.3.0
-        helm.sh/chart: igra-operator-0.3.0
+        app.kubernetes.io/version: 0.4.0
+        helm.sh/chart: igra-operator-0.4.0
     spec:
       serviceAccountName: igra-operator
       automountServiceAccountToken: true
@@ -4213,7 +4213,7 @@ spec:
       - {"labelSelector":{"matchLabels":{"app.kubernetes.io/instance":"igra","app.kubernetes.io/name":"igra-operator"}},"maxSkew":1,"topologyKey":"kubernetes.io/hostname","whenUnsatisfiable":"ScheduleAnyway"}
       containers:
       - name: operator
-        image: "igra.dev/operator:0.3.0"
+        image: "igra.dev/operator:0.4.0"
         imagePullPolicy: Never
         resources:
           limits:
@@ -4226,7 +4226,7 @@ spec:
         - run
         - --refuse-unknown-fields
         - --lease=igra-system/igra-operator
-        - --signer-image=igra.dev/signer:0.3.0
+        - --signer-image=igra.dev/signer:0.4.0
         - --log-format=json
         - --log-level=info
         ports:
@@ -4252,8 +4252,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: igra-operator-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: igra-operator-0.4.0
 spec:
   matchConstraints:
     resourceRules:
@@ -4276,7 +4276,7 @@ spec:
       object.spec.replicas <= 1 && size(variables.pod.containers) == 1 && !has(variables.pod.initContainers)
   - message: the image must be signerImage or one of signerImages in the values of the operator's chart
     expression: >-
-      variables.container.image in ["igra.dev/signer:0.3.0"]
+      variables.container.image in ["igra.dev/signer:0.4.0"]
   - message: hooks and probes may run no other command, and may contact no other host
     expression: >-
       !has(variables.container.lifecycle) && ['startupProbe', 'livenessProbe', 'readinessProbe'].all(p,
@@ -4334,8 +4334,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: igra-operator-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: igra-operator-0.4.0
 spec:
   matchConstraints:
     resourceRules:
@@ -4358,7 +4358,7 @@ spec:
       object.spec.replicas <= 1 && size(variables.pod.containers) == 1 && !has(variables.pod.initContainers)
   - message: the image must be signerImage or one of signerImages in the values of the operator's chart
     expression: >-
-      variables.container.image in ["igra.dev/signer:0.3.0"]
+      variables.container.image in ["igra.dev/signer:0.4.0"]
   - message: hooks and probes may run no other command, and may contact no other host
     expression: >-
       !has(variables.container.lifecycle) && ['startupProbe', 'livenessProbe', 'readinessProbe'].all(p,
@@ -4446,8 +4446,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: igra-operator-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: igra-operator-0.4.0
 spec:
   matchConstraints:
     resourceRules:
@@ -4474,8 +4474,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: igra-operator-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: igra-operator-0.4.0
 spec:
   matchConstraints:
     resourceRules:
@@ -4502,8 +4502,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: igra-operator-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: igra-operator-0.4.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   matchConstraints:
@@ -4526,8 +4526,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: igra-operator-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: igra-operator-0.4.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   # With Fail, no namespace of the cluster could be deleted while the definition of SignerGroup is missing.
@@ -4558,8 +4558,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: igra-operator-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: igra-operator-0.4.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   # This one guards the namespace after its group is deleted.
@@ -4586,8 +4586,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: igra-operator-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: igra-operator-0.4.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   matchConstraints:
@@ -4615,8 +4615,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: igra-operator-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: igra-operator-0.4.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   matchConstraints:
@@ -4647,8 +4647,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: igra-operator-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: igra-operator-0.4.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   matchConstraints:
@@ -4675,8 +4675,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: igra-operator-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: igra-operator-0.4.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   matchConstraints:
@@ -4708,8 +4708,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: igra-operator-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: igra-operator-0.4.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   matchConstraints:
@@ -4743,8 +4743,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: igra-operator-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: igra-operator-0.4.0
 spec:
   policyName: signer-pods.igra-operator.igra-system
   validationActions: [Deny]
@@ -4758,8 +4758,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: igra-operator-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: igra-operator-0.4.0
 spec:
   policyName: companion-pods.igra-operator.igra-system
   validationActions: [Deny]
@@ -4773,8 +4773,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: igra-operator-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: igra-operator-0.4.0
 spec:
   policyName: own-objects.igra-operator.igra-system
   validationActions: [Deny]
@@ -4788,8 +4788,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: igra-operator-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: igra-operator-0.4.0
 spec:
   policyName: own-claims.igra-operator.igra-system
   validationActions: [Deny]
@@ -4803,8 +4803,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: igra-operator-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: igra-operator-0.4.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: delete-group.igra-operator.igra-system
@@ -4819,8 +4819,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: igra-operator-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: igra-operator-0.4.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: delete-namespace.igra-operator.igra-system
@@ -4836,8 +4836,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: igra-operator-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: igra-operator-0.4.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: delete-volumes.igra-operator.igra-system
@@ -4853,8 +4853,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: igra-operator-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: igra-operator-0.4.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: delete-keys.igra-operator.igra-system
@@ -4869,8 +4869,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: igra-operator-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: igra-operator-0.4.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: delete-database.igra-operator.igra-system
@@ -4885,8 +4885,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: igra-operator-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: igra-operator-0.4.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: delete-definition.igra-operator.igra-system
@@ -4901,8 +4901,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: igra-operator-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: igra-operator-0.4.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: older-definition.igra-operator.igra-system
@@ -4917,8 +4917,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.3.0
-    helm.sh/chart: igra-operator-0.3.0
+    app.kubernetes.io/version: 0.4.0
+    helm.sh/chart: igra-operator-0.4.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: older-operator.igra-operator.igra-system
