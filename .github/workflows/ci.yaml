@@ -1,5 +1,5 @@
 # Runs the gate for every change, and the long suites weekly and for a tag. For a tag, it then makes the packages,
-# installs Igra from them, and publishes them.
+# installs Igra from them, and publishes them. The weekly run also simulates random seeds.
 name: CI
 
 on:
@@ -54,6 +54,21 @@ jobs:
     - uses: mamba-org/setup-micromamba@v2
     - run: git config --global --add safe.directory '*'
     - run: cargo xtask test --ci --only ${{ matrix.suite }}
+
+  simulator:
+    # Its seeds are random, so a release does not depend on it.
+    if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    container:
+      image: docker.io/library/rust:1.95-bookworm
+      options: --volume /mnt/igra:/cache
+    steps:
+    - uses: actions/checkout@v5
+      with: {persist-credentials: false}
+    - uses: mamba-org/setup-micromamba@v2
+    - run: git config --global --add safe.directory "$PWD"
+    - run: cargo xtask sim --minutes 60
 
   release:
     if: github.ref_type == 'tag' && github.event_name == 'push'

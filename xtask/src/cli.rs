@@ -72,18 +72,29 @@ enum Task {
 /// The options of the simulator.
 #[derive(Args, Debug)]
 struct Sim {
-    /// How many seeds to run.
-    #[arg(long, default_value_t = 200)]
-    seeds: u64,
+    /// How many seeds to run [default: 200, or no limit with --minutes].
+    #[arg(long)]
+    seeds: Option<u64>,
     /// The first seed, or with --trace the only one.
     #[arg(long)]
     seed: Option<u64>,
+    /// Run an optimised build on all cores for this long, or until --seeds have run, and continue after a violation.
+    /// Without --seed, the first seed is random.
+    #[arg(long, value_parser = clap::value_parser!(u64).range(1..))]
+    #[arg(conflicts_with_all = ["trace", "fingerprints"])]
+    minutes: Option<u64>,
     /// Print everything that happens.
     #[arg(long)]
     trace: bool,
     /// Print a hash of each run. A change that only moves code leaves all of them as they are.
     #[arg(long)]
     fingerprints: bool,
+    /// Print one line of JSON at the end.
+    #[arg(long)]
+    json: bool,
+    /// Leave out a safety rule on purpose, for example anchor-off.
+    #[arg(long, value_name = "RULE")]
+    omitted_rule: Option<String>,
 }
 
 #[derive(Args, Debug)]
@@ -222,16 +233,31 @@ fn play(places: &Places, e2e: &E2e) -> Result<()> {
 
 fn simulate(places: &Places, sim: &Sim) -> Result<()> {
     setup::provide_packages(places, Scope::Build)?;
-    workspace::build(places, &["igra-sim"])?;
-    let mut program = command(workspace::built(places, "igra-sim")?, &["--seeds", &sim.seeds.to_string()]);
-    if let Some(seed) = sim.seed {
-        program.args(["--seed", &seed.to_string()]);
+    let mut program = command(build_simulator(places, sim)?, &[]);
+    let seeds = sim.seeds.or(sim.minutes.is_none().then_some(200));
+    for (flag, number) in [("--seeds", seeds), ("--seed", sim.seed), ("--minutes", sim.minutes)] {
+        if let Some(number) = number {
+            program.args([flag, &number.to_string()]);
+        }
+    }
+    if let Some(rule) = &sim.omitted_rule {
+        program.arg("--omitted-rule").arg(rule);
     }
     program.args(sim.fingerprints.then_some("--fingerprints"));
-    if sim.trace {
-        program.arg("--trace");
-    }
+    program.args(sim.trace.then_some("--trace"));
+    program.args(sim.json.then_some("--json"));
     streamed(&mut program)
+}
+
+fn build_simulator(places: &Places, sim: &Sim) -> Result<PathBuf> {
+    if sim.minutes.is_none() {
+        workspace::build(places, &["igra-sim"])?;
+        return workspace::built(places, "igra-sim");
+    }
+    // No other command shares this profile, so the features of the whole workspace would only add crates.
+    let build = ["build", "--profile", "sim", "--package", "igra-sim", "--locked"];
+    streamed(&mut workspace::cargo(places, &build))?;
+    Ok(places.target.join("sim").join("igra-sim"))
 }
 
 fn search(places: &Places, prove: &Prove) -> Result<()> {

@@ -11,6 +11,7 @@ mod chain;
 mod checks;
 mod clock;
 mod disk;
+mod explore;
 mod fault;
 mod fault_free;
 mod feed;
@@ -46,6 +47,7 @@ mod total_loss;
 mod transaction;
 mod world;
 
+pub use explore::{Findings, explore};
 pub use fault::Fault;
 pub use fingerprint::Fingerprint;
 pub use keys::Shape;

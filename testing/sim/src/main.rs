@@ -1,16 +1,22 @@
-//! `igra-sim` runs seeds, shows its progress, and ends with status 1 at the first violation.
+//! `igra-sim` runs seeds, shows its progress, and ends with status 1 at the first violation. With `--minutes` it
+//! continues after a violation, and lists the failing seeds at the end.
 
 use std::{
     io::{IsTerminal, Write},
     path::{Path, PathBuf},
     process::ExitCode,
+    time::{Duration, Instant},
 };
 
-use clap::Parser;
-use igra_sim::{OmittedRule, Report, Shrunk, record, run, shrink};
+use clap::{Parser, ValueEnum};
+use igra_sim::{Findings, OmittedRule, Report, Shrunk, explore, record, run, shrink};
+use rand::Rng;
 
 // With this many runs, a failing run is shrunk in a few minutes at most.
 const MAX_RUNS: u64 = 1_000;
+
+/// Far above the fixed seeds of the tests, and small enough for readers of JSON that have only floating-point numbers.
+const RANDOM_SEEDS: std::ops::Range<u64> = 1_000_000_000..1_000_000_000_000;
 
 #[derive(Parser)]
 #[command(version, about = "Simulates whole groups of signers with faults, one run for each seed")]
@@ -21,6 +27,11 @@ struct Args {
     /// The first seed.
     #[arg(long)]
     seed: Option<u64>,
+    /// Run on all cores for this long, or until --seeds have run, and continue after a violation. Without --seed, the
+    /// first seed is random.
+    #[arg(long, value_parser = clap::value_parser!(u64).range(1..))]
+    #[arg(conflicts_with_all = ["trace", "fingerprints", "matrix", "shrink", "corpus"])]
+    minutes: Option<u64>,
     /// Print the story of each run.
     #[arg(long)]
     trace: bool,
@@ -48,6 +59,9 @@ fn main() -> ExitCode {
     let args = Args::parse();
     if let Some(folder) = &args.corpus {
         return corpus(&args, folder);
+    }
+    if let Some(minutes) = args.minutes {
+        return explore_for(&args, minutes);
     }
     let mut sums = Report::default();
     let mut ran = 0;
@@ -85,6 +99,71 @@ fn corpus(args: &Args, folder: &Path) -> ExitCode {
             ExitCode::FAILURE
         }
     }
+}
+
+fn explore_for(args: &Args, minutes: u64) -> ExitCode {
+    let first = args.seed.unwrap_or_else(|| rand::thread_rng().gen_range(RANDOM_SEEDS));
+    let seeds = first..first.saturating_add(args.seeds.unwrap_or(u64::MAX));
+    eprintln!("starting at seed {first}, for at most {minutes} min");
+    let (started, is_terminal) = (Instant::now(), std::io::stderr().is_terminal());
+    let time = Duration::from_secs(minutes.saturating_mul(60));
+    let findings = explore(seeds, time, args.omitted_rule, |findings, seed, violation| {
+        // On a terminal, each line replaces the line of progress.
+        let clear = if is_terminal { "\r\x1b[K" } else { "" };
+        if let Some(violation) = violation {
+            eprintln!("{clear}seed {seed}: {violation}");
+        }
+        if is_terminal || findings.ran.is_multiple_of(100) {
+            let (ran, failed, elapsed) = (findings.ran, findings.failed(), started.elapsed().as_secs() / 60);
+            let end = if is_terminal { "" } else { "\n" };
+            eprint!("{clear}{ran} seeds, {failed} failed, {elapsed} of {minutes} min{end}");
+        }
+    });
+    if is_terminal {
+        eprintln!();
+    }
+    match args.json {
+        true => print_findings_as_json(args, first, &findings),
+        false => print_findings(args, first, &findings),
+    }
+    if findings.kinds.is_empty() { ExitCode::SUCCESS } else { ExitCode::FAILURE }
+}
+
+fn print_findings_as_json(args: &Args, first: u64, findings: &Findings) {
+    let kinds = findings.kinds.iter().filter_map(|(kind, failures)| {
+        let (seed, violation) = failures.first_key_value()?;
+        let (seeds, replay) = (Vec::from_iter(failures.keys()), replay_command(args, *seed));
+        Some(serde_json::json!({ "kind": kind, "seeds": seeds, "violation": violation, "replay": replay }))
+    });
+    let (kinds, last) = (Vec::from_iter(kinds), last_seed(first, findings));
+    let line = serde_json::json!({
+        "seeds": findings.ran, "first_seed": first, "last_seed": last, "violations": findings.failed(),
+        "kinds": kinds,
+    });
+    println!("{line}");
+}
+
+fn print_findings(args: &Args, first: u64, findings: &Findings) {
+    let Some(last) = last_seed(first, findings) else { return println!("no seed has run") };
+    println!("{} seeds, from {first} to {last}: {} failed", findings.ran, findings.failed());
+    for (kind, failures) in &findings.kinds {
+        let Some((seed, violation)) = failures.first_key_value() else { continue };
+        let seeds = Vec::from_iter(failures.keys().map(u64::to_string));
+        println!("\n{kind} ({})", seeds.len());
+        println!("  seeds: {}", seeds.join(" "));
+        println!("  first: {violation}");
+        println!("  replay: {}", replay_command(args, *seed));
+    }
+}
+
+fn last_seed(first: u64, findings: &Findings) -> Option<u64> {
+    findings.ran.checked_sub(1).map(|later| first + later)
+}
+
+fn replay_command(args: &Args, seed: u64) -> String {
+    let rule = args.omitted_rule.to_possible_value().filter(|_| args.omitted_rule != OmittedRule::None);
+    let flag = rule.map(|rule| format!(" --omitted-rule {}", rule.get_name())).unwrap_or_default();
+    format!("cargo xtask sim --seed {seed} --trace{flag}")
 }
 
 fn seeds(args: &Args) -> std::ops::Range<u64> {

@@ -128,7 +128,7 @@ fn calmer(scenario: &Scenario) -> impl Iterator<Item = Scenario> {
 }
 
 /// A violation without the names, numbers and hashes of its run.
-fn kind_of(violation: &str) -> String {
+pub(crate) fn kind_of(violation: &str) -> String {
     let members: Vec<&str> = (0..5).map(|member| name(MemberIndex(member))).collect();
     let plain = |word: &&str| {
         !members.contains(word)
