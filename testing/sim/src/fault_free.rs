@@ -9,7 +9,7 @@ use igra_tx::EventKey;
 use rand::seq::SliceRandom;
 
 use crate::{
-    keys::name,
+    keys::{DEPTHS, name},
     miners::BLOCK_MS,
     scenario::NO_DEADLINE,
     world::{START_UTC, ScheduledEvent, World},
@@ -38,7 +38,8 @@ impl<R: Rules> World<R> {
         }
         self.fees_high_until = 0;
         self.lose_some();
-        if self.scenario.liars().next().is_some() {
+        // A member that runs twice, or misses that its disk went back, may have halted itself.
+        if !self.scenario.faulty.is_empty() {
             self.model.has_unknown_members();
         }
         for (place, member) in self.members().into_iter().enumerate() {
@@ -95,7 +96,8 @@ impl<R: Rules> World<R> {
             sound.iter().filter_map(|member| Some((*member, self.signers[member].coordinator.as_ref()?)));
         let whole = sound.iter().copied().filter(|member| !self.checks.went_back.contains(member)).collect();
         let cancelled = self.model.cancelled_at(&whole, self.scenario.shape.quorum.into());
-        let open = self.checks.unpaid(coordinators, &self.model, &cancelled);
+        let mut open = self.checks.unpaid(coordinators, &self.model, &cancelled);
+        self.drop_unknown_outcomes(&mut open);
         if fault_free > UNTRACED_MS {
             open.iter().for_each(|(member, view)| self.give_up_untraced_coins(*member, view));
             for (member, view) in open.iter().filter(|(_, view)| cancelled.contains(&view.event)) {
@@ -114,6 +116,18 @@ impl<R: Rules> World<R> {
             self.checks.fail(format!("{name} sees no end of an allowed event: {view:?}"));
         }
         open.is_empty() && fault_free > 2_000
+    }
+
+    /// Leaves out the events whose payment lost a coin while all members were down. No member can tell that from a payment
+    /// that was made, so the event stays open, and the runbook pays it under another id.
+    fn drop_unknown_outcomes(&self, open: &mut Vec<(MemberIndex, Box<SessionView>)>) {
+        let is_dead = |id| {
+            let mut bodies = self.checks.bodies.values();
+            bodies.any(|body| body.transaction_id() == id && self.chain.is_dead(body, DEPTHS.final_))
+        };
+        let unknown = open.iter().filter(|(_, view)| view.maybe_paid_by.is_some_and(is_dead));
+        let unknown: BTreeSet<EventKey> = unknown.map(|(_, view)| view.event).collect();
+        open.retain(|(_, view)| !(self.total_loss.has_happened && unknown.contains(&view.event)));
     }
 
     /// How much longer the volume may hold events. A payment that was accepted while a member's clock was ahead stays in that

@@ -67,7 +67,7 @@ pub struct Model {
     raised_fee: Sompi,
     /// The successor to which the group's coins go from now on.
     successor: Option<Script>,
-    /// Some members are gone for good or lie, so nobody knows which payments they were told.
+    /// Some members are gone for good, lie or may have halted, so a payment that they were told may lack their approval.
     members_unknown: bool,
 }
 

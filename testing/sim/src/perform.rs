@@ -58,7 +58,10 @@ impl<R: Rules> World<R> {
                 }
                 Effect::Note(Note::PeerApproved { from, proposal }) => {
                     self.phases.is_heard(*from, *proposal);
-                    self.checks.promised.heard(member, *from, *proposal);
+                    // The hello of a faulty member may come from its second copy, or be a lie.
+                    if !self.scenario.faulty.contains_key(&member) {
+                        self.checks.promised.heard(member, *from, *proposal);
+                    }
                     moved.extend([member, *from]);
                 }
                 Effect::Note(_) => drop(moved.insert(member)),

@@ -58,9 +58,11 @@ impl Promised {
     }
 
     /// Whether a promise uses a lost number again although enough members knew of the first one. Of any q − 1 others
-    /// that said hello, one knew of it and would have told.
+    /// that said hello, one knew of it and would have told. An approval that is only sent again uses no number.
     pub fn repeats(&self, member: MemberIndex, approve: &Approve, members: usize, quorum: usize) -> bool {
-        let first = self.lost.get(&(member, approve.promise));
+        let is_new =
+            !self.of.get(&member).is_some_and(|sent| sent.contains(&(approve.promise, approve.proposal)));
+        let first = self.lost.get(&(member, approve.promise)).filter(|_| is_new);
         first.is_some_and(|(proposal, heard)| *proposal != approve.proposal && heard.len() > members - quorum)
     }
 
@@ -135,4 +137,31 @@ pub(crate) fn without_tombstone(
 ) -> Option<EventKey> {
     let payments = chain.payments(group).into_iter().filter(|(daa, _)| daa + DEPTHS.final_ <= at_daa);
     payments.flat_map(|(_, signed)| signed.proposal.events).find(|event| !has(event))
+}
+
+#[cfg(test)]
+mod tests {
+    use igra_group::{ConfigDigest, Digest};
+
+    use super::*;
+
+    const MEMBER: MemberIndex = MemberIndex(0);
+
+    fn first_promise(proposal: u8) -> Approve {
+        let (proposal, config) = (ProposalId::from_bytes([proposal; 32]), ConfigDigest(Digest([0; 32])));
+        Approve { proposal, events: Vec::new(), config, promise: 1, view: 0, signatures: None }
+    }
+
+    /// Seeds 776920, 779147, 5004560 and 5008776 of version 0.3.
+    #[test]
+    fn an_approval_that_a_restored_member_only_sends_again_uses_no_number() {
+        let (mut promised, lost, resent) = (Promised::default(), first_promise(2), first_promise(1));
+        [&resent, &lost].into_iter().for_each(|approve| promised.leaves(MEMBER, approve));
+        (1..3).for_each(|by| promised.heard(MemberIndex(by), MEMBER, lost.proposal));
+
+        promised.went_back(MEMBER, &Disk::default());
+
+        assert!(!promised.repeats(MEMBER, &resent, 3, 2));
+        assert!(promised.repeats(MEMBER, &first_promise(3), 3, 2));
+    }
 }
