@@ -5,8 +5,8 @@
 //! let chain = Chain::spawn(&config.kaspa_node.endpoints, &group, beginning, inputs, metrics);
 //! let outcome = chain.submitter().submit(&transaction).await;
 //! ```
-//! Everything it learns arrives at the loop as [`Input::Chain`], [`Input::CovenantCoins`], [`Input::Wallet`] and
-//! [`Input::NodeDown`]. If a round fails, the loop hears of it once, and the edge tries again after 100 ms to 5 s. Coins
+//! Everything it learns arrives at the loop as [`Input::Chain`], [`Input::BlockTime`], [`Input::CovenantCoins`],
+//! [`Input::Wallet`] and [`Input::NodeDown`]. If a round fails, the loop hears of it once, and the edge tries again after 100 ms to 5 s. Coins
 //! are read beside the rounds. If that fails, the loop keeps the coins that it has, unless there are too many now.
 
 mod accepted;

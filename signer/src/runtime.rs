@@ -207,7 +207,7 @@ impl Signer {
             Request::Budgets { answer } => turn.answer(answer, self.budgets()),
             Request::Session { key, answer } => turn.answer(answer, self.coordinator.session(&key)),
             Request::Explain { key, answer } => {
-                let now = self.clock.now().utc;
+                let now = self.coordinator.utc(self.clock.now());
                 let explained = self.coordinator.session(&key).map(|session| {
                     let explanation = self.coordinator.explanation(&session, now);
                     (session, explanation)
@@ -369,7 +369,7 @@ impl Signer {
         metrics.pending_requests.set(arrivals.waiting_requests() as i64);
         metrics.storage_size_bytes.set(i64::try_from(self.store.size_bytes()).unwrap_or(i64::MAX));
         metrics.group.show(&view);
-        let now = self.clock.now().utc;
+        let now = self.coordinator.utc(self.clock.now());
         metrics.group.show_events(&self.coordinator.open_events(now));
         // Before the counts, because a count without names raises an alert of its own.
         metrics.group.show_awaited_approvals(self.coordinator.held_sessions(None, HELD_IN_GAUGES));
@@ -381,7 +381,7 @@ impl Signer {
 
     /// The policy's volumes, and the names of their rules.
     fn budgets(&self) -> (Vec<BudgetView>, RuleNames) {
-        (self.coordinator.budgets(self.clock.now().utc), self.rule_names())
+        (self.coordinator.budgets(self.coordinator.utc(self.clock.now())), self.rule_names())
     }
 
     fn rule_names(&self) -> RuleNames {

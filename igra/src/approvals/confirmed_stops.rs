@@ -32,7 +32,7 @@ pub struct Stop {
     pub ruling: Ruling,
     /// The members that vouch for it.
     pub members: BTreeSet<String>,
-    /// Whether too few members lack it to sign a payment.
+    /// Whether a quorum has it, and too few members lack it to sign a payment.
     pub sure: bool,
 }
 
@@ -84,7 +84,10 @@ fn stops(shown: Vec<Stops>, group: &Group, since: UnixSeconds) -> Vec<Stop> {
     let named = shown.into_iter().flat_map(|shown| shown.stops).map(|named| (id(&named.ruling), named));
     let stop = |(id, StopView { by, ruling, .. })| {
         let members = vouching.remove(&id).unwrap_or_default();
-        let sure = group.members().len() - members.len() < usize::from(group.threshold().needed());
+        let lacking = group.members().len() - members.len();
+        // One of those that confirm it may be dishonest, so it also takes a quorum.
+        let sure = lacking < usize::from(group.threshold().needed())
+            && members.len() >= usize::from(group.quorum().get());
         Stop { hash: ruling.says.hash(group.id()), by, ruling, members, sure }
     };
     BTreeMap::from_iter(named).into_iter().map(stop).collect()

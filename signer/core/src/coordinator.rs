@@ -5,6 +5,7 @@ use crate::{
     parts::{
         audit::Audit,
         chain::Chain,
+        clock::Clock,
         events::Events,
         gaps::Gaps,
         outbox::Outbox,
@@ -22,6 +23,7 @@ use crate::{
 /// The state machine of one signer. Every signer runs a `Coordinator<Strict>`. The simulator can also use other rules.
 pub struct Coordinator<R: Rules = Strict> {
     pub(crate) setup: Setup<R>,
+    pub(crate) clock: Clock,
     pub(crate) out: Out,
     pub(crate) archive: Archive,
     pub(crate) events: Events,
@@ -42,7 +44,7 @@ impl<R: Rules> Coordinator<R> {
     /// Handles one input. The caller makes the step's writes durable, then performs its effects in order, and then
     /// passes the next input.
     pub fn handle(&mut self, now: Now, input: Input) -> Step {
-        self.setup.now = now;
+        self.setup.now = self.clock.correct(now);
         let is_tick = matches!(input, Input::Tick);
         let ignored = self.take(input).err();
         self.advance(is_tick);
@@ -66,6 +68,7 @@ impl<R: Rules> Coordinator<R> {
             Input::Wallet(update) => self.on_wallet(update),
             Input::CovenantCoins(coins) => self.chain.set_covenant_coins(coins),
             Input::NodeDown => self.on_node_down(),
+            Input::BlockTime { made, tolerance_seconds } => self.on_block_time(made, tolerance_seconds),
             Input::Submitted { transaction, outcome } => self.on_submitted(transaction, outcome)?,
             Input::Policy(policy) => self.on_unsigned_policy(policy)?,
             Input::SignedPolicy { signature, file, stamp, delay, rules } => {
@@ -84,8 +87,8 @@ impl<R: Rules> Coordinator<R> {
                 self.readiness.halt_on_order(reason, self.setup.now.utc, &mut self.out)?
             }
             Input::ClearHalt { reason, read } => self.on_clear_halt(reason, read.as_deref())?,
-            Input::Cancel { event, by } => self.on_cancel(event, by)?,
-            Input::Forbid { event, by } => self.on_forbid(event, by)?,
+            Input::Cancel { event, by } => self.on_cancel(event, by).map(|()| self.name_cancel(event))?,
+            Input::Forbid { event, by } => self.on_forbid(event, by).map(|()| self.name_cancel(event))?,
             Input::ReleaseQuarantine { reason } => self.on_release(reason)?,
             Input::ConfirmRecords { reason } => self.on_confirm_records(reason)?,
             Input::ClosedElsewhere { closed, reason } => self.on_closed_elsewhere(closed, reason)?,
@@ -161,6 +164,11 @@ impl<R: Rules> Coordinator<R> {
             self.audit.deadline(),
         ];
         deadlines.into_iter().flatten().min()
+    }
+
+    /// The time by which the coordinator judges: the wall clock, unless it disagrees with the [`Input::BlockTime`].
+    pub fn utc(&self, now: Now) -> UnixSeconds {
+        self.clock.correct(now).utc
     }
 
     /// Tells the coordinator that the journal now has all rows of its steps so far. Without this call the rows stay in

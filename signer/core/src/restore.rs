@@ -8,6 +8,7 @@ use crate::{
     parts::{
         audit::Audit,
         chain::Chain,
+        clock::Clock,
         events::{Events, unloaded::UnloadedEvents},
         gaps::Gaps,
         outbox::Outbox,
@@ -75,7 +76,7 @@ impl<R: Rules> Coordinator<R> {
         Self {
             events: Events::restore(records, &archive, setup.now.monotonic),
             policy: PolicyInForce::restore(policy, records.baseline.take(), take(&mut records.source_names)),
-            rulings: Rulings::restore(take(&mut records.rulings), setup.group.id()),
+            rulings: Rulings::restore(records, setup.group.id()),
             chain: Chain::restore(take(&mut records.chain), records.cursor),
             gaps: Gaps::restore(records, &mut out),
             proposals: Proposals::default(),
@@ -84,6 +85,7 @@ impl<R: Rules> Coordinator<R> {
             peers: Peers::restore(take(&mut records.equivocations)),
             readiness: Readiness::restore(records, &setup, &mut out),
             turns: Turns::default(),
+            clock: Clock::default(),
             audit: Audit::restore(records.audit, take(&mut records.refusals), take(&mut records.peer_logs)),
             setup,
             out,

@@ -53,6 +53,16 @@ pub enum Rule {
     Stops,
     /// A payment to the reserve leaves the low mark and the funds of all open requests.
     Surplus,
+    /// A member sends no earlier approval or partial for a cancelled payment, or while it is halted.
+    Withheld,
+    /// Members tell each other their stops, and one that lost its store waits for them.
+    StopsShared,
+    /// A guardian's stop stays when the guardian's key is replaced.
+    GuardianName,
+    /// The payments in a peer's history count in volumes.
+    HistoryAmounts,
+    /// The wall clock counts only while it agrees with the time of the chain.
+    ChainTime,
 }
 
 /// The rules that a coordinator keeps.

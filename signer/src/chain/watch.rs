@@ -20,7 +20,7 @@ use tokio::{sync::mpsc, time::sleep};
 use super::{
     Beginning, Node, NodeError, NodeHealth, Refusal,
     accepted::{self, Advance},
-    clock::{ClockCheck, shows_time},
+    clock::{CORRECTED_BEYOND, ClockCheck, shows_time},
     coins::Coins,
     concern::Concern,
     history::History,
@@ -68,6 +68,8 @@ pub(super) struct Watch {
     /// The cursor, as a node showed it.
     place: Option<Place>,
     clock: ClockCheck,
+    /// The time of the newest block of the last round that caught up.
+    last_made: Option<UnixSeconds>,
     /// The endpoint of the last round that succeeded, or else the first one.
     in_use: String,
     progress: Progress,
@@ -130,6 +132,7 @@ impl Watch {
             skipped: None,
             place: None,
             clock: ClockCheck::default(),
+            last_made: None,
             progress: Progress::on(group.network()),
             block_age: BlockAge::default(),
             started: Instant::now(),
@@ -215,6 +218,11 @@ impl Watch {
             return Err(NodeError::NotReady("it runs without --utxoindex").into());
         }
         self.coins.check_room(line).await?;
+        // The core dates the payments that it reads while it catches up, so it needs the time first.
+        if self.last_made.is_none() && health.synced && shows_time(self.network) {
+            self.tell_time(accepted::place_of(line, beginning::dag_info(line).await?.sink).await?.made)
+                .await?;
+        }
         let next = self.follow(line, &health).await?;
         // A stall counts only after catching up, so that the node's remaining blocks are still read.
         match next {
@@ -228,6 +236,7 @@ impl Watch {
                 if self.progress.awaits_block() {
                     return Ok(next);
                 }
+                self.tell_time(made).await?;
                 // By the time of the first payment, the node might have no connection free.
                 line.for_purpose(Purpose::Submissions).connect().await?;
                 self.log_switch(line);
@@ -250,6 +259,14 @@ impl Watch {
         }
         self.show(&health);
         Ok(next)
+    }
+
+    /// Tells the loop the time of a new block. On a network that mines only on request, the first one may be old.
+    async fn tell_time(&mut self, made: UnixSeconds) -> Result<(), Stop> {
+        if self.last_made.replace(made).map_or(shows_time(self.network), |last| last != made) {
+            self.tell(Input::BlockTime { made, tolerance_seconds: CORRECTED_BEYOND }).await?;
+        }
+        Ok(())
     }
 
     fn log_switch(&mut self, line: &Line) {

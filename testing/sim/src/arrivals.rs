@@ -97,7 +97,7 @@ impl<R: Rules> World<R> {
         if self.chaos && self.scenario.chance(Fault::SourceRemoved) > 0 {
             self.soon(15_000, ScheduledEvent::Withdrawn(fact));
         }
-        if self.chaos && self.scenario.chance(Fault::Cancel) > 0 {
+        if self.may_strike(Fault::Cancel) {
             self.soon(10_000, ScheduledEvent::Cancelled(fact));
         }
     }

@@ -24,11 +24,14 @@ impl<R: Rules> World<R> {
         self.at(until, ScheduledEvent::Restart(member));
     }
 
+    pub(crate) fn has_pruning_node(&self, member: MemberIndex) -> bool {
+        self.scenario.away == Some(member) || self.total_loss.has_happened || self.new_disks.is_newest(member)
+    }
+
     /// The next chain update of a member's node, which had shown the chain up to `from`.
     pub(crate) fn told_from(&mut self, member: MemberIndex, from: BlockId, to: BlockId) -> ChainUpdate {
         let oldest = self.chain.below_tip(REMEMBERED);
-        let forgets = self.scenario.away == Some(member) || self.total_loss.has_happened;
-        if !forgets || self.chain.block(&from).daa >= self.chain.block(&oldest).daa {
+        if !self.has_pruning_node(member) || self.chain.block(&from).daa >= self.chain.block(&oldest).daa {
             return self.chain_update(from, to);
         }
         self.hit(Fault::HistoryGap, member);

@@ -3,16 +3,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use igra_core::{
-    Coordinator, Family, MessageKind, SessionState, SessionView, UnixSeconds,
-    messages::{Approve, Message},
+    Coordinator, Family, MessageKind, SessionState, SessionView, To, UnixSeconds,
+    messages::{Approve, Message, open},
     rules::Rules,
 };
 use igra_group::{Group, MemberIndex, Sompi};
 use igra_tx::{EventKey, Proposal, ProposalId, ProposalKind, SignedTransaction, TransactionId};
 
 use crate::{
-    chain::Chain, disk::Disk, feed::VOLUME_SECONDS, keys::DEPTHS, model::Model, own::OwnTransactions,
-    promised::Promised, scenario::Scenario,
+    chain::Chain, disk::Disk, keys::DEPTHS, limits::Limits, model::Model, own::OwnTransactions,
+    promised::Promised, scenario::Scenario, stopped::Stopped,
 };
 
 /// A signer's approvals: the events of each proposal.
@@ -43,6 +43,9 @@ pub(crate) struct Checks {
     /// Liars, and members that lost records or run twice and may not notice it.
     faulty: BTreeSet<MemberIndex>,
     pub promised: Promised,
+    pub stopped: Stopped,
+    pub limits: Limits,
+    window_seconds: u64,
     pub own: OwnTransactions,
     /// Members whose disk went back in time.
     pub went_back: BTreeSet<MemberIndex>,
@@ -53,7 +56,8 @@ pub(crate) struct Checks {
 impl Checks {
     pub fn of(scenario: &Scenario) -> Self {
         let faulty = scenario.faulty.keys().copied().collect();
-        Self { liars: scenario.liars().collect(), faulty, ..Self::default() }
+        let window_seconds = scenario.upheavals.window_seconds();
+        Self { liars: scenario.liars().collect(), faulty, window_seconds, ..Self::default() }
     }
 
     pub fn fail(&mut self, violation: String) {
@@ -82,6 +86,7 @@ impl Checks {
                     self.fail(format!("{member:?} sends an approval in the wrong form"));
                 }
                 self.promise_leaves(chain, group, member, &approve);
+                self.check_stops(group, member, approve.proposal, false);
                 if approve.signatures.is_some() {
                     self.partial_leaves(chain, group, member, disk, approve.proposal);
                 }
@@ -97,6 +102,7 @@ impl Checks {
                 self.quorum_approved(group, member, disk, partial.proposal);
                 self.partial_leaves(chain, group, member, disk, partial.proposal);
             }
+            Some(Message::Certificate(certificate)) => self.passes_on(member, &certificate.proposal),
             Some(
                 Message::Hello(_)
                 | Message::Status(_)
@@ -104,7 +110,6 @@ impl Checks {
                 | Message::Announces(_)
                 | Message::Propose(_)
                 | Message::Refuse(_)
-                | Message::Certificate(_)
                 | Message::Final(_)
                 | Message::Hint(_)
                 | Message::Digest(_)
@@ -118,6 +123,10 @@ impl Checks {
                 | Message::Reopen(_)
                 | Message::FirstPaid(_)
                 | Message::Rulings(_)
+                | Message::Stops(_)
+                | Message::AskStops(_)
+                | Message::Withheld(_)
+                | Message::PaidHistory(_)
                 | Message::Audit(_),
             ) => {}
             None => self.fail(format!("{member:?} sends a {kind:?} that does not read")),
@@ -214,7 +223,7 @@ impl Checks {
         let dead = approvals.iter().filter(|(id, _)| self.dead.contains(&(member, **id)));
         let freed: BTreeSet<EventKey> = dead.flat_map(|(_, events)| events.iter().copied()).collect();
         let counts = |event: &EventKey| {
-            let past = |(_, at): &(TransactionId, UnixSeconds)| at.0 + VOLUME_SECONDS <= now.0;
+            let past = |(_, at): &(TransactionId, UnixSeconds)| at.0 + self.window_seconds <= now.0;
             !freed.contains(event)
                 && !self.voided.contains(&(member, *event))
                 && !self.spent.get(&(member, *event)).is_some_and(past)
@@ -239,6 +248,40 @@ impl Checks {
         }
         if self.partials.entry(id).or_default().insert(member) {
             self.no_two_complete(chain, group, id);
+        }
+        self.check_stops(group, member, id, true);
+    }
+
+    /// Checks a message of another member that this one forwards. Its author may get it back, to notice a lost store.
+    pub fn relays(&mut self, group: &Group, member: MemberIndex, to: To, envelope: &[u8]) {
+        if self.stopped.is_empty() {
+            return;
+        }
+        let Some(opened) = open(group, envelope).ok().filter(|it| To::Member(it.header.member) != to) else {
+            return;
+        };
+        match Message::decode(opened.header.kind, &opened.body) {
+            Some(Message::Approve(approve)) => self.passes_on(member, &approve.proposal),
+            Some(Message::Partial(partial)) => self.passes_on(member, &partial.proposal),
+            _no_promise => {}
+        }
+    }
+
+    fn passes_on(&mut self, member: MemberIndex, id: &ProposalId) {
+        let body = self.bodies.get(id).filter(|_| !self.faulty.contains(&member));
+        if let Some(Err(violation)) = body.map(|body| self.stopped.passes_on(member, body)) {
+            self.fail(violation);
+        }
+    }
+
+    /// Checks a member's own approval or partial against the stops.
+    fn check_stops(&mut self, group: &Group, member: MemberIndex, id: ProposalId, is_partial: bool) {
+        self.passes_on(member, &id);
+        if let Some(body) = self.bodies.get(&id).filter(|_| !self.faulty.contains(&member)) {
+            self.stopped.leaves(member, body, is_partial);
+        }
+        if let Some(violation) = self.stopped.completes(&id).err().filter(|_| self.is_complete(group, &id)) {
+            self.fail(violation);
         }
     }
 

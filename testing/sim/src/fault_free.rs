@@ -9,6 +9,7 @@ use igra_tx::EventKey;
 use rand::seq::SliceRandom;
 
 use crate::{
+    feed::Origin,
     keys::{DEPTHS, name},
     miners::BLOCK_MS,
     scenario::NO_DEADLINE,
@@ -89,25 +90,26 @@ impl<R: Rules> World<R> {
             return self.is_moved(fault_free);
         }
         // A member that is still away has something to learn.
-        if self.signers.values().any(|signer| signer.away_until > self.time) {
+        if self.signers.values().any(|signer| signer.away_until > self.time)
+            || self.new_disks.are_due(fault_free)
+        {
             return false;
         }
         let coordinators =
             sound.iter().filter_map(|member| Some((*member, self.signers[member].coordinator.as_ref()?)));
-        let whole = sound.iter().copied().filter(|member| !self.checks.went_back.contains(member)).collect();
-        let cancelled = self.model.cancelled_at(&whole, self.scenario.shape.quorum.into());
+        // The other members adopt a cancel that so many members name.
+        let shape = self.scenario.shape;
+        let enough = (shape.tolerates_lying() + 1).max(2).min(shape.quorum);
+        let cancelled = self.checks.stopped.cancelled_at(&sound, enough.into());
         let mut open = self.checks.unpaid(coordinators, &self.model, &cancelled);
         self.drop_unknown_outcomes(&mut open);
         if fault_free > UNTRACED_MS {
             open.iter().for_each(|(member, view)| self.give_up_untraced_coins(*member, view));
-            for (member, view) in open.iter().filter(|(_, view)| cancelled.contains(&view.event)) {
-                self.repeat_cancel(*member, view);
-            }
         }
         if fault_free > VOLUME_LIMIT_MS && self.waits_for_volume(&open) {
             return true;
         }
-        if fault_free > FAULT_FREE_LIMIT_MS + self.longer_in_window_ms()
+        if fault_free > FAULT_FREE_LIMIT_MS
             && !self.waits_for_deadline(&sound, &open)
             && let Some((member, view)) = open.first()
         {
@@ -128,13 +130,6 @@ impl<R: Rules> World<R> {
         let unknown = open.iter().filter(|(_, view)| view.maybe_paid_by.is_some_and(is_dead));
         let unknown: BTreeSet<EventKey> = unknown.map(|(_, view)| view.event).collect();
         open.retain(|(_, view)| !(self.total_loss.has_happened && unknown.contains(&view.event)));
-    }
-
-    /// How much longer the volume may hold events. A payment that was accepted while a member's clock was ahead stays in that
-    /// member's window for as much longer.
-    fn longer_in_window_ms(&self) -> u64 {
-        let ahead = self.signers.values().map(|signer| signer.clock.most_ahead_ms());
-        ahead.max().filter(|_| self.scenario.volume > 0).unwrap_or(0)
     }
 
     /// Whether the open events wait for a deadline. If a clock was ahead when its member first saw an event, the
@@ -195,11 +190,15 @@ impl<R: Rules> World<R> {
     }
 
     /// Whether the open events wait for room in the volume. Two events that different signers approved first may leave
-    /// no room for each other, until the deadline of one has passed and a void frees it.
+    /// no room for each other, until a void frees one. A bridge's message gets that only by a cancel.
     fn waits_for_volume(&self, open: &[(MemberIndex, Box<SessionView>)]) -> bool {
         let held = open.iter().filter(|(_, view)| view.state == SessionState::Held);
         let held: BTreeSet<EventKey> = held.map(|(_, view)| view.event).collect();
-        let endless = self.scenario.deadline_seconds == NO_DEADLINE;
-        self.scenario.volume > 0 && endless && open.iter().all(|(_, view)| held.contains(&view.event))
+        let is_endless = |event: &EventKey| {
+            let is_of_bridge = self.model.told(event).is_some_and(|told| told.origin != Origin::Client);
+            self.scenario.deadline_seconds == NO_DEADLINE || is_of_bridge
+        };
+        self.scenario.volume > 0
+            && open.iter().all(|(_, view)| held.contains(&view.event) && is_endless(&view.event))
     }
 }

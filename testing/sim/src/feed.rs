@@ -20,13 +20,10 @@ pub const RESERVE: u8 = 8;
 pub const PREFIX: IdPrefix = IdPrefix([0x97, 0xb1]);
 pub const LANE: Lane = Lane([0x97, 0xb1, 0, 0]);
 
-/// How long the volume rule looks back.
-pub const VOLUME_SECONDS: u64 = 20;
-
 /// The policy of every signer of a scenario, with a volume rule unless its limit is 0.
 pub fn policy_of(scenario: &Scenario) -> Policy {
     let limit = scenario.volume;
-    let window = VolumeWindow::Rolling { seconds: VOLUME_SECONDS };
+    let window = VolumeWindow::Rolling { seconds: scenario.upheavals.window_seconds() };
     let rule = Volume { window, limit: Sompi(limit), scope: VolumeScope::Group };
     let rules = SourceRules { deadline_seconds: scenario.deadline_seconds, most_waiting: 1_000 };
     let mut sources = policy().sources;

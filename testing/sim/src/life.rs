@@ -231,13 +231,14 @@ impl<R: Rules> World<R> {
         self.signer(member).disk.go_back(age);
         self.checks.promised.went_back(member, &self.signers[&member].disk);
         // An administrator who restores a backup marks it. An empty store needs no mark.
-        let backup = self.scenario.restored.contains_key(&member) && fault != Fault::Emptied;
+        let backup = !self.scenario.faulty.contains_key(&member) && fault != Fault::Emptied;
         self.signer(member).warnings = StoreWarnings { backup, other_volume: false };
         self.checks.went_back.insert(member);
+        self.checks.stopped.went_back(member);
         let wait = self.scenario.restart_ms;
         self.soon(wait, ScheduledEvent::Restart(member));
         let again = self.scenario.again_ms;
-        if again > 0 && self.chaos && !self.signers[&member].again {
+        if again > 0 && self.chaos && !self.new_disks.is_newest(member) && !self.signers[&member].again {
             self.signer(member).again = true;
             self.at(self.time + again, ScheduledEvent::GoesBack(member, Fault::RestoredOld));
         }

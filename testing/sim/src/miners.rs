@@ -1,12 +1,12 @@
 //! The miners, who make blocks and reorganisations. Everything that happens once a block starts here.
 
 use igra_core::rules::Rules;
-use igra_group::{MemberIndex, Sompi};
+use igra_group::Sompi;
 use rand::{Rng, seq::SliceRandom};
 
 use crate::{
     fault::Fault,
-    keys::{DEPTHS, name},
+    keys::DEPTHS,
     transaction::Transaction,
     world::{ScheduledEvent, World},
 };
@@ -39,6 +39,8 @@ impl<R: Rules> World<R> {
         }
         self.part();
         self.confirm_stores();
+        self.replace_next_disk();
+        self.resume_members();
         self.release_swept();
         self.confirm_policies();
         self.approvers_look();
@@ -48,6 +50,7 @@ impl<R: Rules> World<R> {
         let highest = self.chain.highest();
         self.checks.chain(&self.chain, &mut self.model, &self.group, highest, DEPTHS.final_);
         self.check_successors(highest);
+        self.check_limits();
     }
 
     fn drawn_reorganisation(&mut self) -> Option<u64> {
@@ -100,30 +103,6 @@ impl<R: Rules> World<R> {
         let Some(id) = ours.map(Transaction::id).next() else { return };
         if self.strikes_all(Fault::Eviction) {
             self.chain.mempool.remove(&id);
-        }
-    }
-
-    fn trouble_clock(&mut self, member: MemberIndex) {
-        for (fault, seconds) in [
-            (Fault::ClockSecond, 1),
-            (Fault::ClockMinutes, 600),
-            (Fault::ClockBack, -600),
-            (Fault::ClockFrozen, 0),
-        ] {
-            if !self.strikes(fault, member) {
-                continue;
-            }
-            self.tell(name(member), |_| format!("has a clock that {}", fault.name()));
-            let (time, sign) = (self.time, if self.rng.gen_bool(0.5) { 1 } else { -1 });
-            let clock = &mut self.signer(member).clock;
-            match fault {
-                Fault::ClockSecond => clock.step(sign),
-                Fault::ClockFrozen => {
-                    clock.stop(time);
-                    self.soon(FEES_HIGH_MS, ScheduledEvent::ClockRuns(member));
-                }
-                _minutes => clock.step(seconds),
-            }
         }
     }
 }

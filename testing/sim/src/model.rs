@@ -8,7 +8,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use igra_core::{Evidence, SessionState, UnixSeconds};
-use igra_group::{Group, MemberIndex, Sompi};
+use igra_group::{Group, Sompi};
 use igra_tx::{
     EventKey, MAX_CHANGE, Payment, ProposalKind, Script, SignedTransaction, TransactionId, payload,
 };
@@ -60,8 +60,7 @@ pub struct Model {
     /// The evidence that a verifier accepts: only what was told.
     proofs: BTreeSet<Evidence>,
     withdrawn: BTreeSet<EventKey>,
-    /// The members that have confirmed a cancel.
-    cancels: BTreeMap<EventKey, BTreeSet<MemberIndex>>,
+
     ended: BTreeMap<EventKey, (TransactionId, ProposalKind)>,
     /// The highest fee that some member's policy allowed beyond the usual.
     raised_fee: Sompi,
@@ -104,16 +103,6 @@ impl Model {
     pub fn withdraw(&mut self, event: EventKey) {
         self.withdrawn.insert(event);
         self.may_stop(event, Reason::Withdrawn);
-    }
-
-    pub(crate) fn is_cancelled_at(&mut self, event: EventKey, member: MemberIndex) {
-        self.cancels.entry(event).or_default().insert(member);
-    }
-
-    /// The events that a quorum of these members has cancelled. Each must end on the chain, also a forbidden one.
-    pub(crate) fn cancelled_at(&self, members: &BTreeSet<MemberIndex>, quorum: usize) -> Vec<EventKey> {
-        let cancelled = self.cancels.iter().filter(|(_, at)| at.intersection(members).count() >= quorum);
-        cancelled.map(|(event, _)| *event).collect()
     }
 
     /// A member's policy allows fees up to this amount.

@@ -2,15 +2,19 @@
 
 use std::collections::BTreeSet;
 
-use igra_core::{AcceptedBlock, BlockId, ChainUpdate, Input, SubmitOutcome, WalletUpdate, rules::Rules};
+use igra_core::{
+    AcceptedBlock, BlockId, ChainUpdate, Input, SubmitOutcome, UnixSeconds, WalletUpdate, rules::Rules,
+};
 use igra_group::{Group, MemberIndex, Sompi, Wallet};
 use igra_tx::{Coin, FeeRate, Outpoint, Script, SignedTransaction, TransactionId};
 use rand::Rng;
 
 use crate::{
+    clock::TOLERANCE_SECONDS,
     fault::Fault,
     keys::name,
-    world::{ScheduledEvent, World},
+    miners::BLOCK_MS,
+    world::{START_UTC, ScheduledEvent, World},
 };
 
 const DOWN_MS: u64 = 6_000;
@@ -55,7 +59,7 @@ impl<R: Rules> World<R> {
             return;
         }
         // A node that was reset does not know the cursor and tells everything from the beginning.
-        let update = if self.chaos && self.scenario.away != Some(member) && self.rng.gen_range(0..100) == 0 {
+        let update = if self.chaos && !self.has_pruning_node(member) && self.rng.gen_range(0..100) == 0 {
             ChainUpdate {
                 restarted: true,
                 removed: Vec::new(),
@@ -65,6 +69,12 @@ impl<R: Rules> World<R> {
             self.told_from(member, from, to)
         };
         self.signer(member).node_tip = to;
+        // The time of the chain changes nothing for a true clock.
+        if !self.scenario.has_true_clocks() {
+            let age_ms = (self.chain.tip_daa() - self.chain.block(&to).daa) * BLOCK_MS;
+            let made = UnixSeconds(START_UTC + self.time.saturating_sub(age_ms) / 1_000);
+            self.input(member, Input::BlockTime { made, tolerance_seconds: TOLERANCE_SECONDS });
+        }
         self.input(member, Input::Chain(update));
         let wallet = self.wallet_update(member, to);
         self.input(member, Input::Wallet(wallet));

@@ -64,6 +64,16 @@ pub enum OmittedRule {
     StopsOff,
     /// A payment to the reserve may take any funds.
     SurplusOff,
+    /// A member sends its earlier signatures after a cancel or a halt.
+    WithheldOff,
+    /// Members keep their cancels to themselves.
+    StopsSharedOff,
+    /// A new key for a guardian lifts the guardian's stops.
+    GuardianNameOff,
+    /// The payments that peers report from a gap count against no limit.
+    HistoryAmountsOff,
+    /// The wall clock is never compared with the chain.
+    ChainTimeOff,
 }
 
 impl OmittedRule {
@@ -93,6 +103,11 @@ impl OmittedRule {
             OmittedRule::AboveOff => Some(Rule::Above),
             OmittedRule::StopsOff => Some(Rule::Stops),
             OmittedRule::SurplusOff => Some(Rule::Surplus),
+            OmittedRule::WithheldOff => Some(Rule::Withheld),
+            OmittedRule::StopsSharedOff => Some(Rule::StopsShared),
+            OmittedRule::GuardianNameOff => Some(Rule::GuardianName),
+            OmittedRule::HistoryAmountsOff => Some(Rule::HistoryAmounts),
+            OmittedRule::ChainTimeOff => Some(Rule::ChainTime),
         }
     }
 }

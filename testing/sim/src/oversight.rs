@@ -4,10 +4,7 @@ use std::fmt;
 
 use rand::{Rng, rngs::StdRng};
 
-use crate::{fault::Fault, scenario::Scenario};
-
-const CLOCK_FAULTS: [Fault; 4] =
-    [Fault::ClockSecond, Fault::ClockMinutes, Fault::ClockBack, Fault::ClockFrozen];
+use crate::scenario::Scenario;
 
 /// The default is a group without any of them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -25,12 +22,13 @@ pub struct Oversight {
 }
 
 impl Oversight {
-    /// One in four groups has some. Whoever sets the clocks shortens a delay and a wait, so those need true clocks.
+    /// One in four groups has some. The delay and the wait are shorter than the error of a corrected clock, so
+    /// those need true clocks.
     pub(crate) fn draw(mut rng: StdRng, scenario: &Scenario) -> Self {
         if rng.gen_range(0..4) != 1 || scenario.moves_ms > 0 {
             return Self::default();
         }
-        let has_true_clocks = CLOCK_FAULTS.iter().all(|fault| scenario.chance(*fault) == 0);
+        let has_true_clocks = scenario.has_true_clocks();
         let [owners, above, stops] = [(); 3].map(|()| rng.gen_bool(0.7));
         Self { owners, thieves: owners && has_true_clocks, above, wait: above && has_true_clocks, stops }
     }

@@ -1,14 +1,14 @@
 //! The actions of administrators: pauses, other policies, other fee bounds, another configuration, all undone later;
 //! and orders.
 
-use igra_core::{DenialCode, Input, Policy, SessionView, rules::Rules};
+use igra_core::{Input, Policy, SessionView, rules::Rules};
 use igra_group::{MemberIndex, Sompi};
 use igra_tx::{Proposal, ProposalId};
-use rand::{Rng, seq::SliceRandom};
+use rand::Rng;
 
 use crate::{
     fault::Fault,
-    feed::{Fact, policy_of, stranger},
+    feed::{policy_of, stranger},
     keys::{DEPTHS, name},
     model::Reason,
     scenario::Scenario,
@@ -47,38 +47,6 @@ impl<R: Rules> World<R> {
                 _policy => self.change_policy(member, fault),
             }
             return self.soon(UNUSUAL_MS, ScheduledEvent::Usual(member));
-        }
-    }
-
-    /// An administrator cancels an event. Sometimes those of all members do.
-    pub(crate) fn cancelled(&mut self, fact: &Fact) {
-        let event = fact.event().payment.event;
-        let everybody = self.rng.gen_bool(0.5);
-        let mut members = self.honest();
-        members.shuffle(&mut self.rng);
-        members.truncate(if everybody { 5 } else { 1 });
-        let struck = members.iter().filter(|member| self.strikes(Fault::Cancel, **member)).count();
-        members.retain(|member| struck > 0 && self.signers[member].coordinator.is_some());
-        for member in members {
-            self.model.may_stop(event, Reason::Cancelled);
-            self.input(member, Input::Forbid { event, by: "somebody".to_owned() });
-            // The administrator gets an answer only when the order is on disk.
-            self.end_turn(member);
-            if self.signers[&member].coordinator.is_some() {
-                self.model.is_cancelled_at(event, member);
-            }
-        }
-    }
-
-    /// A member that has approved a migration signs no void while that migration is alive. If the quorum of a cancel
-    /// includes such a member, an administrator repeats the cancel at a member that lacks it.
-    pub(crate) fn repeat_cancel(&mut self, member: MemberIndex, view: &SessionView) {
-        let is_cancelled =
-            |view: &SessionView| view.denial.as_ref().is_some_and(|it| it.code == DenialCode::Cancelled);
-        let coordinators = self.signers.values().filter_map(|signer| signer.coordinator.as_ref());
-        let mut at_moved = coordinators.filter(|it| it.has_moved()).filter_map(|it| it.session(&view.event));
-        if !is_cancelled(view) && at_moved.any(|view| is_cancelled(&view)) {
-            self.input(member, Input::Forbid { event: view.event, by: "somebody again".to_owned() });
         }
     }
 

@@ -130,8 +130,8 @@ impl<R: Rules> World<R> {
 
     /// Compares each approval with deadlines and volumes at the moment it is made.
     fn watch(&mut self, member: MemberIndex, effects: &[Effect]) {
-        let now = self.now(member).utc;
-        let signer = &self.signers[&member];
+        let (signer, now) = (&self.signers[&member], self.now(member));
+        let now = signer.coordinator.as_ref().map_or(now.utc, |coordinator| coordinator.utc(now));
         let waiting = signer.turn.as_ref().map_or(&[][..], |turn| &turn.writes);
         let mut approvals: Approvals = signer.disk.approvals().chain(approvals_in(waiting)).collect();
         let unpaying = effects.iter().filter_map(|effect| match effect {
@@ -177,6 +177,7 @@ impl<R: Rules> World<R> {
                 }
                 self.check_surplus(member, events, &approvals);
                 approvals.insert(*proposal, events.clone());
+                self.checks.limits.approved(*proposal, self.time);
                 if self.scenario.volume > 0 {
                     let limit = Sompi(self.scenario.volume);
                     self.checks.approves_within(member, limit, now, &approvals, &self.model);
@@ -242,7 +243,10 @@ impl<R: Rules> World<R> {
             Effect::Send { to, kind, epoch, sequence, body } => {
                 self.send(member, to, kind, (epoch, sequence), &body)
             }
-            Effect::Relay { to, envelope } => self.carry(member, to, &envelope),
+            Effect::Relay { to, envelope } => {
+                self.checks.relays(&self.group, member, to, &envelope);
+                self.carry(member, to, &envelope);
+            }
             Effect::Verify { from, evidence } => {
                 let proven = |event: &VerifiedEvent| self.model.proves(&evidence, &event.payment.event);
                 let input = match read(&evidence).filter(proven) {
@@ -338,9 +342,7 @@ impl<R: Rules> World<R> {
         if let Note::Approved { kind: ProposalKind::Migrate, proposal, .. } = &note {
             self.checks.promised.has_written_move(member, Some(*proposal));
         }
-        if let Note::Ruled { hash, ruling, .. } = &note {
-            self.rulings.is_written(member, *hash, &ruling.says);
-        }
+        self.follow_stops(member, &note);
         if let Note::Final { transaction, .. } = &note
             && !self.liars.has(member)
         {

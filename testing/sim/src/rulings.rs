@@ -1,9 +1,6 @@
 //! Approvers say yes to large payments, and a guardian stops payments. No member may approve what they hold back.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    sync::LazyLock,
-};
+use std::collections::{BTreeMap, BTreeSet};
 
 use ed25519_dalek::{Signer as _, SigningKey};
 use igra_core::{Input, Policy, Ruling, Says, SessionView, UnixSeconds, rules::Rules};
@@ -15,6 +12,7 @@ use crate::{
     fault::Fault,
     feed::Fact,
     keys::name,
+    stopped::Stop,
     world::{ScheduledEvent, World},
 };
 
@@ -22,32 +20,25 @@ const PEOPLE: [&str; 3] = ["anna", "bo", "cy"];
 const GUARDIAN: &str = PEOPLE[0];
 const LARGE: Sompi = Sompi(750_000_000);
 const APPROVALS: u8 = 2;
-const WAIT_SECONDS: u64 = 4;
 const LONGEST_STOP_MS: u64 = 8_000;
-
-static KEYS: LazyLock<[(Approver, SigningKey); 3]> = LazyLock::new(|| {
-    PEOPLE.map(|name| {
-        let key = SigningKey::from_bytes(&[name.as_bytes()[0]; 32]);
-        let public_key = hex::encode(key.verifying_key());
-        (Approver { name: name.to_owned(), scheme: ApproverScheme::Ed25519, public_key }, key)
-    })
-});
+/// With disks in turn, a stop must outlast a quarantine.
+const LONGEST_STOP_OVER_DISKS_MS: u64 = 60_000;
 
 /// What people have been asked, and what they have signed.
-#[derive(Default)]
 pub(crate) struct Rulings {
+    keys: [(Approver, SigningKey); 3],
     /// The first fact under each key, and when the world told it.
     asked: BTreeMap<EventKey, (Fact, u64)>,
     /// Who said yes to an event with this amount.
     yeses: BTreeMap<(EventKey, Sompi), BTreeSet<String>>,
-    /// The stops that members have written down, with the event of a refusal.
-    written: BTreeMap<(MemberIndex, Digest), Option<EventKey>>,
+    stops: BTreeMap<Digest, Says>,
     lifted: Vec<Digest>,
 }
 
-impl Rulings {
-    pub(crate) fn is_written(&mut self, member: MemberIndex, hash: Digest, says: &Says) {
-        self.written.extend(says.is_stop().then(|| ((member, hash), says.event())));
+impl Default for Rulings {
+    fn default() -> Self {
+        let (asked, yeses, stops, lifted) = Default::default();
+        Self { keys: PEOPLE.map(|name| person(name, [name.as_bytes()[0]; 32])), asked, yeses, stops, lifted }
     }
 }
 
@@ -58,13 +49,13 @@ impl<R: Rules> World<R> {
             amount: Kas(LARGE),
             approvals: APPROVALS,
             approvers: PEOPLE.map(str::to_owned).to_vec(),
-            wait: Period::from_seconds(WAIT_SECONDS).filter(|_| oversight.wait),
+            wait: Period::from_seconds(self.scenario.upheavals.wait_seconds()).filter(|_| oversight.wait),
         };
         policy.restrictions.above.extend(oversight.above.then_some(line));
         policy.restrictions.guardians.extend(oversight.stops.then(|| GUARDIAN.to_owned()));
         policy.restrictions.lifted.clone_from(&self.rulings.lifted);
         if !policy.restrictions.is_empty() {
-            policy.people = KEYS.iter().map(|(person, _)| person.clone()).collect();
+            policy.people = self.rulings.keys.iter().map(|(person, _)| person.clone()).collect();
         }
         policy
     }
@@ -82,24 +73,43 @@ impl<R: Rules> World<R> {
             return;
         }
         self.rulings.asked.insert(event, (fact, self.time));
+        self.plan_command(event);
         if self.scenario.oversight.stops && self.chaos && self.rng.gen_bool(0.3) {
             self.soon(200, ScheduledEvent::Stop(Some(event)));
         }
     }
 
-    /// The guardian gives a stop to one member.
     pub(crate) fn guardian_stops(&mut self, event: Option<EventKey>) {
-        let Some(member) = self.honest().choose(&mut self.rng).copied() else { return };
         let says = Says::Stop { time: UnixSeconds(self.time), reason: "a doubt".to_owned(), event };
-        self.hit(Fault::GuardianStop, member);
-        self.soon(LONGEST_STOP_MS, ScheduledEvent::Lift(says.hash(self.group.id())));
-        self.rule(member, GUARDIAN, says);
+        let (hash, upheavals) = (says.hash(self.group.id()), self.scenario.upheavals);
+        if self.rulings.stops.insert(hash, says).is_some() {
+            return;
+        }
+        let longest = if upheavals.disks_in_turn { LONGEST_STOP_OVER_DISKS_MS } else { LONGEST_STOP_MS };
+        self.soon(longest, ScheduledEvent::Lift(Stop::Guardian(hash, event)));
+        if upheavals.new_guardian_keys {
+            self.soon(LONGEST_STOP_MS / 2, ScheduledEvent::NewGuardianKey);
+        }
+        self.issue(Stop::Guardian(hash, event), Fault::GuardianStop);
     }
 
-    pub(crate) fn lift(&mut self, stop: Digest) {
-        self.tell("world", |_| format!("a new policy lifts the stop {stop}"));
+    /// The guardian signs a stop with her present key.
+    pub(crate) fn deliver_guardians_stop(&mut self, member: MemberIndex, stop: Digest) {
+        self.rule(member, GUARDIAN, self.rulings.stops[&stop].clone());
+    }
+
+    pub(crate) fn lift_by_policy(&mut self, stop: Digest) {
         self.rulings.lifted.push(stop);
         self.members().into_iter().for_each(|member| self.usual(member));
+    }
+
+    pub(crate) fn replace_guardians_key(&mut self) {
+        self.tell("world", |_| "a new policy has another key for the guardian".to_owned());
+        self.rulings.keys[0] = person(GUARDIAN, self.random_hash());
+        for member in self.members() {
+            self.hit(Fault::NewGuardianKey, member);
+            self.usual(member);
+        }
     }
 
     /// Approvers look at one member, and each held payment there gets one more answer.
@@ -133,25 +143,22 @@ impl<R: Rules> World<R> {
     }
 
     fn rule(&mut self, member: MemberIndex, person: &str, says: Says) {
-        let (person, key) =
-            KEYS.iter().find(|(known, _)| known.name == person).expect("the policy names only these");
+        let (person, key) = self
+            .rulings
+            .keys
+            .iter()
+            .find(|(known, _)| known.name == person)
+            .expect("the policy names only these");
         let signature = key.sign(&says.hash(self.group.id()).0).to_bytes();
-        self.input(member, Input::Ruling(Ruling { public_key: person.public_key.clone(), says, signature }));
+        let public_key = person.public_key.clone();
+        self.input(member, Input::Ruling(Ruling { public_key, says, signature }));
     }
 
     /// Checks a member's approval of a payment against what people have signed.
     pub(crate) fn check_people_allow(&mut self, member: MemberIndex, event: EventKey) {
-        if let Some(why) = self.stop_against(member, event).or_else(|| self.line_against(member, event)) {
+        if let Some(why) = self.line_against(member, event) {
             self.checks.fail(format!("{} approves {event:?} {why}", name(member)));
         }
-    }
-
-    fn stop_against(&self, member: MemberIndex, event: EventKey) -> Option<&'static str> {
-        let lifted = &self.signers[&member].policy.restrictions.lifted;
-        let mut known =
-            self.rulings.written.iter().filter(|((by, hash), _)| *by == member && !lifted.contains(hash));
-        let is_stopped = known.any(|(_, refused)| refused.is_none_or(|refused| refused == event));
-        (is_stopped && !self.checks.went_back.contains(&member)).then_some("although a guardian stopped it")
     }
 
     fn line_against(&self, member: MemberIndex, event: EventKey) -> Option<&'static str> {
@@ -165,7 +172,21 @@ impl<R: Rules> World<R> {
             return Some("without the people that it needs");
         }
         // Members count whole seconds.
-        let end = self.rulings.asked.get(&event)?.1 + (WAIT_SECONDS - 1) * 1_000;
-        (oversight.wait && self.time < end).then_some("before the end of its wait")
+        let is_early =
+            self.scenario.has_true_clocks() && self.time + 1_000 < self.end_of_wait(&event, amount)?;
+        is_early.then_some("before the end of its wait")
     }
+
+    /// When the wait of a payment ends at the earliest, if it has one.
+    pub(crate) fn end_of_wait(&self, event: &EventKey, amount: Sompi) -> Option<u64> {
+        let waits = self.scenario.oversight.wait && amount > LARGE && !self.pays_reserve(event);
+        let (_, asked) = self.rulings.asked.get(event).filter(|_| waits)?;
+        Some(asked + self.scenario.upheavals.wait_seconds() * 1_000)
+    }
+}
+
+fn person(name: &str, secret: [u8; 32]) -> (Approver, SigningKey) {
+    let key = SigningKey::from_bytes(&secret);
+    let public_key = hex::encode(key.verifying_key());
+    (Approver { name: name.to_owned(), scheme: ApproverScheme::Ed25519, public_key }, key)
 }

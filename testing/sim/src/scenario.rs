@@ -12,6 +12,7 @@ use crate::{
     fault::Fault,
     keys::{SHAPES, Shape, name},
     oversight::Oversight,
+    upheavals::Upheavals,
 };
 
 /// One in twenty-four.
@@ -66,6 +67,7 @@ pub struct Scenario {
     /// When the faults end, all disks are replaced by unmarked copies, and all nodes forget what came since.
     pub total_loss: bool,
     pub oversight: Oversight,
+    pub upheavals: Upheavals,
     /// Some events are the messages of bridges, and some of those are exits.
     pub has_bridges: bool,
     /// The policy has a reserve, and two more events pay it.
@@ -114,6 +116,7 @@ impl Scenario {
             restored,
             total_loss: false,
             oversight: Oversight::default(),
+            upheavals: Upheavals::default(),
             has_bridges: false,
             has_reserve: false,
         };
@@ -125,6 +128,7 @@ impl Scenario {
             && scenario.previous.is_empty()
             && scenario.moves_ms == 0
             && scenario.volume == 0;
+        Upheavals::draw(seed, &mut scenario);
         scenario
     }
 
@@ -156,6 +160,7 @@ impl Scenario {
             restored: BTreeMap::new(),
             total_loss: false,
             oversight: Oversight::default(),
+            upheavals: Upheavals::default(),
             has_bridges: false,
             has_reserve: false,
         }
@@ -176,6 +181,18 @@ impl Scenario {
         } else if self.restored.is_empty() && self.faulty.is_empty() && self.moves_ms == 0 {
             self.total_loss = rng.gen_range(0..5) == 0;
         }
+    }
+
+    /// Whether the other members can tell one member everything that it has lost.
+    pub(crate) fn keeps_history(&self) -> bool {
+        let is_undisturbed = self.away.is_none() && self.previous.is_empty() && !self.total_loss;
+        is_undisturbed && self.restored.is_empty() && self.faulty.values().all(is_lying)
+    }
+
+    /// Whether every wall clock shows the true time throughout.
+    pub(crate) fn has_true_clocks(&self) -> bool {
+        let faults = [Fault::ClockSecond, Fault::ClockMinutes, Fault::ClockBack, Fault::ClockFrozen];
+        !self.upheavals.clocks_step && faults.into_iter().all(|fault| self.chance(fault) == 0)
     }
 
     /// The chance that a fault strikes when it can, per mille.
@@ -243,7 +260,8 @@ impl fmt::Display for Scenario {
         for member in &self.previous {
             write!(f, "; {} speaks the {}", name(*member), Fault::PreviousVersion.name())?;
         }
-        self.oversight.fmt(f)
+        self.oversight.fmt(f)?;
+        self.upheavals.fmt(f)
     }
 }
 

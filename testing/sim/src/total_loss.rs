@@ -5,8 +5,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use igra_core::{EndedEvent, Input, Missing, rules::Rules};
+use igra_core::{EndedEvent, Input, Missing, PastEvent, rules::Rules};
 use igra_group::MemberIndex;
+use igra_tx::ProposalKind;
 
 use crate::{
     fault::Fault,
@@ -53,6 +54,7 @@ impl<R: Rules> World<R> {
             disk.go_back(disk.copies() - kept);
             self.checks.promised.went_back(member, &self.signers[&member].disk);
             self.checks.went_back.insert(member);
+            self.checks.stopped.went_back(member);
         }
         let all_are_back = self.signers.values().map(|signer| signer.away_until).max().unwrap_or(self.time);
         self.repeat_requests(all_are_back + 1);
@@ -67,6 +69,7 @@ impl<R: Rules> World<R> {
             let quarantine =
                 self.signers[&member].coordinator.as_ref().and_then(|signer| signer.view().quarantine);
             if quarantine.is_some_and(|quarantine| quarantine.missing.contains(&Missing::History)) {
+                self.repeat_stops(member);
                 self.input(
                     member,
                     Input::ReleaseQuarantine { reason: "no member knows the history".to_owned() },
@@ -92,7 +95,8 @@ impl<R: Rules> World<R> {
             if self.total_loss.unconfirmed.insert(member) {
                 self.members().into_iter().for_each(|peer| self.input(peer, Input::TellHealth));
             } else {
-                self.input(member, Input::ConfirmRecords { reason: "nothing was forbidden".to_owned() });
+                self.repeat_stops(member);
+                self.input(member, Input::ConfirmRecords { reason: "all stops are repeated".to_owned() });
             }
         }
     }
@@ -100,16 +104,22 @@ impl<R: Rules> World<R> {
     /// Gives a member the history, as the chain has it.
     pub(crate) fn give_history(&mut self, member: MemberIndex) {
         let through = self.chain.highest().saturating_sub(DEPTHS.final_);
-        let mut ended = Vec::new();
+        let mut events = Vec::new();
         for (daa_score, signed) in
             self.chain.payments(&self.group).into_iter().filter(|(daa, _)| *daa <= through)
         {
             let (transaction, kind) = (signed.id(), signed.proposal.kind);
-            let events = signed.proposal.events.iter();
-            ended.extend(events.map(|event| EndedEvent { event: *event, transaction, kind, daa_score }));
+            for (place, event) in signed.proposal.events.iter().copied().enumerate() {
+                let paid = signed.proposal.outputs.get(place).filter(|_| kind == ProposalKind::Pay);
+                events.push(PastEvent {
+                    ended: EndedEvent { event, transaction, kind, daa_score },
+                    recipient: paid.and_then(|paid| paid.script.to_address(self.group.network())),
+                    amount_sompi: paid.map(|paid| paid.amount.0.to_string()),
+                });
+            }
         }
         let reason = "from an explorer".to_owned();
-        self.input(member, Input::PredecessorEnded { ended, reason: reason.clone() });
+        self.input(member, Input::PastEvents { events, reason: reason.clone() });
         self.input(member, Input::HistoryKnown { through, reason });
     }
 

@@ -7,15 +7,15 @@ use igra_core::{
     Input, Millis, Timing,
     rules::{Rules, Strict},
 };
-use igra_group::{Digest, Group, MemberIndex, Sompi};
+use igra_group::{Group, MemberIndex, Sompi};
 use igra_tx::EventKey;
 use rand::{Rng, SeedableRng, rngs::StdRng};
 
 use crate::{
     chain::Chain, checks::Checks, fault::Fault, feed::Fact, fingerprint::Fingerprint, keys::group,
     liar::Liars, life::Signer, matrix::Matrix, miners::BLOCK_MS, model::Model, network::Network,
-    phases::Phases, recorder::Recorder, rulings::Rulings, scenario::Scenario, second_copy::SecondCopies,
-    story, successors::Successors, total_loss::TotalLoss,
+    new_disks::NewDisks, phases::Phases, recorder::Recorder, rulings::Rulings, scenario::Scenario,
+    second_copy::SecondCopies, stopped::Stop, story, successors::Successors, total_loss::TotalLoss,
 };
 
 /// The wall clock time at the start of a run.
@@ -100,8 +100,12 @@ pub(crate) enum ScheduledEvent {
     Theft,
     /// The guardian refuses this event, or freezes the group.
     Stop(Option<EventKey>),
-    /// A new policy lifts this stop.
-    Lift(Digest),
+    /// Somebody stops this event in some way.
+    Command(EventKey),
+    Lift(Stop),
+    NewGuardianKey,
+    /// All clocks step by so many seconds.
+    ClocksStep(i64),
     Heal,
     Calm,
 }
@@ -132,6 +136,7 @@ pub(crate) struct World<R: Rules> {
     pub successors: Option<Successors<R>>,
     pub total_loss: TotalLoss,
     pub rulings: Rulings,
+    pub new_disks: NewDisks,
     pub trace: Option<Vec<String>>,
     pub recorder: Option<Recorder>,
     pub fingerprint: Fingerprint,
@@ -205,6 +210,7 @@ impl<R: Rules> World<R> {
             successors,
             total_loss: TotalLoss::default(),
             rulings: Rulings::default(),
+            new_disks: NewDisks::default(),
             trace: trace.then(Vec::new),
             recorder: None,
             fingerprint: Fingerprint::default(),
@@ -253,6 +259,8 @@ impl<R: Rules> World<R> {
         self.plan_theft();
         self.plan_freeze();
         self.plan_surpluses();
+        self.plan_new_disks();
+        self.plan_clock_steps();
         if let Some(member) = self.scenario.away {
             let at = self.rng.gen_range(0..self.scenario.chaos_ms / 2);
             self.at(at, ScheduledEvent::Leaves(member));
@@ -362,7 +370,7 @@ impl<R: Rules> World<R> {
             ScheduledEvent::Event(fact) => self.event(fact),
             ScheduledEvent::Repriced(signer, fact) => self.repriced(signer, fact),
             ScheduledEvent::Withdrawn(fact) => self.withdrawn(&fact),
-            ScheduledEvent::Cancelled(fact) => self.cancelled(&fact),
+            ScheduledEvent::Cancelled(fact) => self.cancel(fact.event().payment.event),
             ScheduledEvent::Restart(signer) => self.start_signer(signer),
             ScheduledEvent::NodeUp(signer) => self.node_up(signer),
             ScheduledEvent::ClockRuns(signer) => self.signer(signer).clock.run(),
@@ -380,6 +388,9 @@ impl<R: Rules> World<R> {
             ScheduledEvent::Theft => self.steal(),
             ScheduledEvent::Stop(event) => self.guardian_stops(event),
             ScheduledEvent::Lift(stop) => self.lift(stop),
+            ScheduledEvent::Command(event) => self.command(event),
+            ScheduledEvent::NewGuardianKey => self.replace_guardians_key(),
+            ScheduledEvent::ClocksStep(seconds) => self.step_all_clocks(seconds),
             ScheduledEvent::Heal => self.heal(),
             ScheduledEvent::Calm => self.calm_down(),
         }

@@ -8,6 +8,7 @@ pub(crate) mod peers;
 pub(crate) mod predecessor;
 pub(crate) mod proposing;
 pub(crate) mod recovery;
+pub(crate) mod stops;
 pub(crate) mod submission;
 pub(crate) mod tracked;
 

@@ -70,7 +70,7 @@ impl<'a> Tracked<'a> {
     /// Whether it is live and approved by a member that does not lie: this signer, or more others than may lie. One
     /// member alone must not be able to keep all others from using the group's coins.
     pub(crate) fn is_backed(&self, may_lie: usize) -> bool {
-        self.is_live() && (self.own.is_some() || self.approvals.len() > may_lie)
+        self.is_live() && (self.own.is_some() || self.bound().count() > may_lie)
     }
 
     /// This signer's approval, if it counts under the present configuration.
@@ -84,7 +84,7 @@ impl<'a> Tracked<'a> {
 
     /// Members known to have approved it.
     pub(crate) fn approvers(&self) -> BTreeSet<MemberIndex> {
-        self.approvals.keys().copied().chain(self.own.map(|_| self.me)).collect()
+        self.bound().chain(self.own.map(|_| self.me)).collect()
     }
 
     /// Members whose partials this signer has.

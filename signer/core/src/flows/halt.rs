@@ -15,6 +15,7 @@ impl<R: Rules> Coordinator<R> {
         let halt = self.readiness.clear_halt(read, &mut self.out)?;
         self.intervene(InterventionKind::HaltCleared, halt.text, reason);
         self.turns.recheck_all();
+        self.resume_proposals();
         Ok(())
     }
 }

@@ -2,6 +2,7 @@
 
 mod audit;
 mod chain;
+mod clock;
 mod events;
 mod halt;
 mod interventions;
@@ -12,5 +13,6 @@ mod proposing;
 mod recovery;
 mod rulings;
 mod signing;
+mod stops;
 mod submission;
 mod volumes;

@@ -130,14 +130,14 @@ impl<R: Rules> Coordinator<R> {
         self.out.note(Note::PolicyChanged { digest: self.policy.digest });
         self.greet_all();
         // It may have lifted a stop.
-        self.ask_for_waiting_signatures();
-        Vec::from_iter(self.promises.own.keys().copied()).into_iter().for_each(|id| self.progress(id));
+        self.resume_proposals();
     }
 
     /// Records what follows from the present policy. It may also have changed while this signer was stopped.
     pub(crate) fn follow_policy(&mut self) {
         self.keep_deadlines();
         self.keep_source_names();
+        self.keep_guardian_names();
         self.readiness.check_successor(self.policy.rules.internal.successor.as_ref(), &mut self.out);
         self.tell_stops(To::All);
     }

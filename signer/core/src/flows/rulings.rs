@@ -56,7 +56,7 @@ impl<R: Rules> Coordinator<R> {
         }
     }
 
-    fn take_ruling(&mut self, id: &RulingId, ruling: Ruling) -> Result<(), Ignored> {
+    pub(crate) fn take_ruling(&mut self, id: &RulingId, ruling: Ruling) -> Result<(), Ignored> {
         let facts = self.facts();
         let (rules, group) = (&self.policy.rules, self.setup.group.id());
         let person = match ruling.says {
@@ -85,13 +85,31 @@ impl<R: Rules> Coordinator<R> {
             (Says::Yes { .. }, Some(Stage::Unknown) | None) => return Err(Ignored::UnknownEvent),
             (Says::Stop { .. }, _) => self.make_room_for(id)?,
         }
-        self.out.note(Note::Ruled { by, hash: id.hash, ruling: Box::new(ruling.clone()) });
-        self.rulings.add(id.clone(), ruling, &mut self.out);
+        self.store_ruling(id, ruling, by);
+        Ok(())
+    }
+
+    pub(crate) fn store_ruling(&mut self, id: &RulingId, ruling: Ruling, by: String) {
+        let is_stop = ruling.says.is_stop();
+        self.rulings.add(id.clone(), ruling.clone(), &mut self.out);
+        if is_stop {
+            self.rulings.name(id, &by, &mut self.out);
+        }
+        self.out.note(Note::Ruled { by, hash: id.hash, ruling: Box::new(ruling) });
         match id.event {
             Some(event) => self.recheck(event),
             None => self.turns.recheck_all(),
         }
-        Ok(())
+    }
+
+    /// Records the names that the policy has for the keys of stops. A guardian may have been renamed, and earlier
+    /// releases stored no names.
+    pub(crate) fn keep_guardian_names(&mut self) {
+        for id in Vec::from_iter(self.rulings.stops.keys().cloned()) {
+            if let Some(guardian) = self.policy.both().find_map(|policy| policy.guardian(&id.public_key)) {
+                self.rulings.name(&id, &guardian.name, &mut self.out);
+            }
+        }
     }
 
     /// Deletes a stop of the same guardian that is not in force, if there is no room. There is always room for a freeze.

@@ -43,6 +43,16 @@ impl<R: Rules> Coordinator<R> {
         self.policy.end(&event);
     }
 
+    /// Counts a final payment that peers report from a gap, unless it is counted already.
+    pub(crate) fn spend_as_told(&mut self, payment: PastPayment, daa_score: u64) {
+        let PastPayment { event, amount, recipient, source } = payment;
+        if R::holds(Rule::HistoryAmounts) && !self.archive.has(Family::Paid, &paid_key(daa_score, &event)) {
+            let entry = VolumeEntry { amount, source, recipient, state: VolumeState::Reserved };
+            self.write_spent(event, entry, daa_score);
+            self.policy.end(&event);
+        }
+    }
+
     /// Of all accepted transactions of an event, only the one that ended it counts.
     pub(crate) fn forget_other_payments(&mut self, event: &EventKey, ended_by: TransactionId) {
         let others = self.chain.links(event).map(|mention| mention.transaction).filter(|id| *id != ended_by);

@@ -6,7 +6,11 @@ use igra_tx::{EventKey, Outpoint, ProposalId, ProposalKind, Signature, Transacti
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::kind::MessageKind;
+use super::{
+    kind::MessageKind,
+    paid_history::PaidHistory,
+    stops::{AskStops, StopsMessage},
+};
 use crate::values::{AuditHead, Evidence, PolicyDigest, RefusalCode, Ruling, SourceName, UnixSeconds};
 
 /// Maximum number of events in one [`History`]. The others follow page by page.
@@ -67,6 +71,15 @@ pub enum Message {
     Announces(Vec<Announce>),
     /// The receiver verifies each ruling by itself.
     Rulings(RulingsMessage),
+    /// The receiver adopts a stop that enough members name.
+    Stops(StopsMessage),
+    /// The receiver answers if it has kept its own stops.
+    AskStops(AskStops),
+    /// In place of an approval that a stop keeps back. It counts towards no quorum, but proposers must know that the
+    /// anchor rule binds the sender to this proposal.
+    Withheld(Body),
+    /// In place of a [`Self::History`] that has recent payments, for members of version 0.4 or later.
+    PaidHistory(PaidHistory),
 }
 
 /// Yeses and stops that the sender has.
@@ -350,6 +363,10 @@ impl Hello {
         self.is_version("0.1.")
     }
 
+    pub(crate) fn is_before_0_4(&self) -> bool {
+        ["0.1.", "0.2.", "0.3."].into_iter().any(|version| self.is_version(version))
+    }
+
     /// The test of an upgrade builds version 0.1.0 as `0.0.0-was-0.1.0`.
     pub(crate) fn is_version(&self, start: &str) -> bool {
         self.software.split('-').any(|part| part.starts_with(start))
@@ -390,7 +407,8 @@ macro_rules! bodies {
 
 bodies! {
     Hello, Status, Announce, Propose, Approve, Refuse, Certificate, Partial, Final, Hint, Digest, Body,
-    AskHistory, History, Health, Audit, Ability, Lapsed, FormerSources, Reopen, FirstPaid, Announces, Rulings
+    AskHistory, History, Health, Audit, Ability, Lapsed, FormerSources, Reopen, FirstPaid, Announces, Rulings,
+    Stops, AskStops, Withheld, PaidHistory
 }
 
 /// A member's bit in a [`KnownProposal`].

@@ -54,6 +54,14 @@ pub enum MessageKind {
     Announces,
     /// Yeses and stops that people have signed.
     Rulings,
+    /// Cancels, vetoes and freezes that the sender has.
+    Stops,
+    /// Asks for all of those.
+    AskStops,
+    /// A proposal that the sender approved before a stop.
+    Withheld,
+    /// The events that ended in a part of the chain, with the amounts of recent payments.
+    PaidHistory,
 }
 
 impl MessageKind {

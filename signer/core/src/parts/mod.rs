@@ -4,6 +4,7 @@
 
 pub(crate) mod audit;
 pub(crate) mod chain;
+pub(crate) mod clock;
 pub(crate) mod events;
 pub(crate) mod gaps;
 pub(crate) mod outbox;

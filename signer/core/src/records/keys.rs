@@ -29,6 +29,7 @@ pub(crate) const KEY_DATE: &[u8] = b"beginning";
 pub(crate) const OWNED: &[u8] = b"owned";
 pub(crate) const BASELINE: &[u8] = b"baseline";
 pub(crate) const RULING: u8 = b'r';
+pub(crate) const GUARDIAN: u8 = b'g';
 pub(crate) const COIN: u8 = b'o';
 pub(crate) const CURSOR: &[u8] = b"cursor";
 pub(crate) const ACCEPTED: u8 = b't';
@@ -83,9 +84,13 @@ pub(crate) fn statement_key(event: &EventKey, from: MemberIndex) -> Vec<u8> {
     [prefixed(STATEMENT, event.as_bytes()), vec![from.0]].concat()
 }
 
-pub(crate) fn ruling_key(Ruling { public_key, says, signature: _ }: &Ruling) -> Vec<u8> {
+pub(crate) fn ruling_key(ruling: &Ruling) -> Vec<u8> {
+    prefixed(RULING, &ruling_hash(ruling))
+}
+
+pub(crate) fn ruling_hash(Ruling { public_key, says, signature: _ }: &Ruling) -> [u8; 32] {
     let content = borsh::to_vec(&(public_key, says)).expect("a vector takes all bytes");
-    prefixed(RULING, &tagged_hash("igra.dev 2026 key of a ruling v1", &content))
+    tagged_hash("igra.dev 2026 key of a ruling v1", &content)
 }
 
 pub(crate) fn prefixed(prefix: u8, key: &[u8; 32]) -> Vec<u8> {

@@ -33,6 +33,8 @@ pub struct Records {
     pub(crate) owned: Option<Owned>,
     pub(crate) baseline: Option<Baseline>,
     pub(crate) rulings: Vec<Ruling>,
+    /// The names of guardians, by the `ruling_hash` of their stops.
+    pub(crate) guardians: BTreeMap<[u8; 32], String>,
     pub(crate) past: Option<Past>,
     pub(crate) first_start: Option<FirstStart>,
     pub(crate) interventions: Vec<Intervention>,

@@ -146,6 +146,9 @@ impl Records {
             Family::Meta if key.len() == 33 && key[0] == RULING => {
                 self.rulings.push(row.keyed_by(ruling_key)?)
             }
+            Family::Meta if key.len() == 33 && key[0] == GUARDIAN => {
+                self.guardians.insert(row.tail()?, row.read()?);
+            }
             Family::Meta => {}
             Family::Event => drop(self.events.insert(row.key()?, row.read()?)),
             Family::Approval => drop(self.approvals.insert(row.number()?, row.read()?)),

@@ -27,6 +27,7 @@ impl Records {
             owned,
             baseline,
             rulings,
+            guardians,
             past,
             first_start,
             interventions,
@@ -73,6 +74,7 @@ impl Records {
         rows.extend(owned.iter().map(Row::owned));
         rows.extend(baseline.iter().map(Row::baseline));
         rows.extend(rulings.iter().map(Row::ruling));
+        rows.extend(guardians.iter().map(|(stop, name)| Row::guardian(stop, name)));
         rows.extend(past.iter().map(Row::past));
         rows.extend(first_start.iter().map(|first_start| Row::first_start(*first_start)));
         rows.extend((!interventions.is_empty()).then(|| Row::interventions(interventions)));

@@ -40,6 +40,9 @@ rows! {
     forget_baseline() = promised_deletion(Meta, BASELINE);
     ruling(ruling: &Ruling) = promise(Meta, ruling_key(ruling), ruling);
     forget_ruling(ruling: &Ruling) = deletion(Meta, ruling_key(ruling));
+    /// The name of the guardian of the stop with this `ruling_hash`. Earlier releases skip the row.
+    guardian(stop: &[u8; 32], name: &String) = promise(Meta, prefixed(GUARDIAN, stop), name);
+    forget_guardian(stop: &[u8; 32]) = deletion(Meta, prefixed(GUARDIAN, stop));
     past(past: &Past) = promise(Meta, PAST, past);
     first_start(first_start: FirstStart) = promise(Meta, BIRTH, &first_start);
     interventions(interventions: &Vec<Intervention>) = promise(Meta, INTERVENTIONS, interventions);

@@ -37,7 +37,7 @@ unchanged! {
     u64, Halt, HaltOrders, Quarantine, FirstStart, Vec<Intervention>, Vec<Equivocation>, TransactionId,
     ProposalId, Partial, Proposal, Outpoint, GapHold, LostHistory, SourceNames, KeyDate, ApprovalRecord,
     CertificateRecord, OutboxRecord, Statement, ParentRecord, VolumeEntry, Objection, Script, RefusedEvent,
-    AuditLog, Refusals, PeerLog, Owned, Ruling, Prohibitions
+    AuditLog, Refusals, PeerLog, Owned, Ruling, Prohibitions, String
 }
 
 /// Up to version 11, its policy had no lanes. The record ends with its policy.

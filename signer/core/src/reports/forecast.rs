@@ -61,7 +61,7 @@ impl<R: Rules> Coordinator<R> {
     /// Predicts what would happen to the event if it came in now.
     pub fn forecast(&self, event: &VerifiedEvent, now: Now) -> Forecast {
         match self.intake(event, now) {
-            Intake::New => self.forecast_new(event, now),
+            Intake::New => self.forecast_new(event, self.clock.correct(now)),
             Intake::Same(state) => Forecast::Known(state),
             Intake::Final(_) => Forecast::Known(self.facts().state_of(&event.payment.event)),
             Intake::Replayed { first } => Forecast::Replayed { first },
@@ -97,6 +97,6 @@ impl<R: Rules> Coordinator<R> {
 
     /// How this signer would treat the event if it came in now.
     pub fn intake(&self, event: &VerifiedEvent, now: Now) -> Intake {
-        self.facts().intake_at(event, &self.facts().stage(&event.payment.event), now)
+        self.facts().intake_at(event, &self.facts().stage(&event.payment.event), self.clock.correct(now))
     }
 }

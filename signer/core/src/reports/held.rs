@@ -53,8 +53,7 @@ impl<R: Rules> Coordinator<R> {
     pub fn stops(&self) -> Vec<StopView> {
         let stops = self.rulings.stops.keys().filter(|id| self.facts().is_in_force(id));
         let view = |id| {
-            let (by, ruling) =
-                (self.facts().guardian_of(id)?.name.clone(), self.rulings.all.get(id)?.clone());
+            let (by, ruling) = (self.facts().guardian_of(id)?.clone(), self.rulings.all.get(id)?.clone());
             Some(StopView { hash: id.hash, by, ruling })
         };
         stops.filter_map(view).collect()

@@ -243,4 +243,11 @@ pub enum Input {
         /// Its rules.
         rules: Policy,
     },
+    /// The time of the newest block, from a node that follows the network.
+    BlockTime {
+        /// The block's timestamp.
+        made: crate::values::UnixSeconds,
+        /// A wall clock that is further from the time of the chain counts as wrong, and is not used.
+        tolerance_seconds: u64,
+    },
 }

@@ -140,7 +140,7 @@ impl Watch {
     }
 }
 
-async fn dag_info(line: &Line) -> Result<GetBlockDagInfoResponse, NodeError> {
+pub(super) async fn dag_info(line: &Line) -> Result<GetBlockDagInfoResponse, NodeError> {
     let call = |client: GrpcClient| async move { client.get_block_dag_info().await };
     line.ask("get_block_dag_info", LIMIT, call).await
 }

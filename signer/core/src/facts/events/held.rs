@@ -5,11 +5,7 @@
 
 use igra_group::{Above, Approver};
 
-use crate::{
-    facts::Facts,
-    parts::{events::Stage, rulings::RulingId},
-    prelude::*,
-};
+use crate::{facts::Facts, prelude::*};
 
 impl<'a, R: Rules> Facts<'a, R> {
     /// The first hold by a stop or by a line of `above`. `seen` is when this member first saw the event.
@@ -62,48 +58,6 @@ impl<'a, R: Rules> Facts<'a, R> {
             |name: &String| keys.and_then(|keys| keys.get(name)).is_some_and(|key| key.hex() == public_key);
         rulings.any(|(_, ruling)| ruling.public_key == *public_key && ruling.says == yes)
             || event.evidence.request_approvers().iter().any(is_person)
-    }
-
-    /// The freeze or the refusal that stops an event.
-    pub(crate) fn stop_of(&self, event: &EventKey) -> Option<Denial> {
-        let freeze = self.stop_about(None, DenialCode::Frozen);
-        freeze.or_else(|| self.stop_about(Some(*event), DenialCode::RefusedByGuardian))
-    }
-
-    /// Whether a stop keeps the partials of a proposal back.
-    pub(crate) fn is_stopped(&self, proposal: &Proposal) -> bool {
-        match proposal.kind {
-            ProposalKind::Pay => proposal.events.iter().any(|event| self.stop_of(event).is_some()),
-            ProposalKind::Migrate => self.is_frozen(),
-            ProposalKind::Void | ProposalKind::Sweep | ProposalKind::Consolidate => false,
-        }
-    }
-
-    pub(crate) fn has_stops(&self) -> bool {
-        self.rulings.stops.keys().any(|stop| self.is_in_force(stop))
-    }
-
-    pub(crate) fn is_frozen(&self) -> bool {
-        self.stop_about(None, DenialCode::Frozen).is_some()
-    }
-
-    fn stop_about(&self, event: Option<EventKey>, code: DenialCode) -> Option<Denial> {
-        self.rulings.about(event).filter(|_| R::holds(Rule::Stops)).find_map(|(id, ruling)| {
-            let (reason, guardian) = (ruling.says.reason()?, self.guardian_of(id)?);
-            Some(Denial::new(code, "guardians", format!("{}: {reason}", guardian.name), id.hash))
-        })
-    }
-
-    /// The guardian of a stop, if the newest policy names the key and has not lifted the stop.
-    pub(crate) fn guardian_of(&self, stop: &RulingId) -> Option<&'a Approver> {
-        let rules = &self.policy.rules;
-        rules.guardian(&stop.public_key).filter(|_| !rules.restrictions.lifted.contains(&stop.hash))
-    }
-
-    /// Whether a stop has its guardian, and its event, if it has one, may still be paid.
-    pub(crate) fn is_in_force(&self, stop: &RulingId) -> bool {
-        let is_over = |event| matches!(self.stage(&event), Stage::Closed(_) | Stage::Ended(_));
-        self.guardian_of(stop).is_some() && !stop.event.is_some_and(is_over)
     }
 
     /// The hold of a payment that the baseline does not allow, or whose evidence the baseline does not accept.

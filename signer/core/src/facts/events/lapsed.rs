@@ -18,7 +18,9 @@ impl<R: Rules> Facts<'_, R> {
     /// invites a new id.
     pub(crate) fn has_lapsed(&self, event: &EventKey) -> bool {
         let is_due = |session: &Session| {
+            // A cancel in the future was dated by a wrong clock.
             let cancelled = session.objection.cancelled.as_ref().map(|cancelled| cancelled.utc);
+            let cancelled = cancelled.map(|at| if at > self.setup.now.utc { UnixSeconds(0) } else { at });
             let since = self.deadline_of(&session.event, session.dates()).into_iter().chain(cancelled).min();
             since.is_some_and(|since| since.0.saturating_add(LAPSES_AFTER.0) <= self.setup.now.utc.0)
                 && session.since.0.saturating_add(AT_LEAST_OPEN.0) <= self.setup.now.monotonic.0

@@ -111,7 +111,8 @@ impl<R: Rules> Facts<'_, R> {
     ) -> bool {
         self.naming(event).filter(|tracked| tracked.is(kind) && self.can_succeed(tracked)).any(|tracked| {
             let complete = tracked.is_certified() || tracked.assembled.is_some();
-            (complete || tracked.approvers().len() >= self.setup.quorum()) && fits(&tracked)
+            let approvals = tracked.approvals.len() + usize::from(tracked.own.is_some());
+            (complete || approvals >= self.setup.quorum()) && fits(&tracked)
         })
     }
 }

@@ -20,6 +20,13 @@ impl<R: Rules> Facts<'_, R> {
             && self.gaps.list.touching(from, to).all(|gap| gap.known == Known::Told && is_sure)
     }
 
+    /// The payment that ended an event, as long as the store keeps it for the spending limits.
+    pub(crate) fn past_payment(&self, event: &EventKey, stone: &Tombstone) -> Option<PastPayment> {
+        let VolumeEntry { amount, source, recipient, state: _ } =
+            self.archive.get(Family::Paid, &paid_key(stone.daa_score, event))?;
+        Some(PastPayment { event: *event, amount, recipient, source })
+    }
+
     /// Whether the wallet has or had a coin from before this DAA score. The date of a key then does not show that the
     /// group has paid nothing.
     pub(crate) fn was_used_before(&self, daa_score: u64) -> bool {

@@ -1,7 +1,9 @@
-//! Decides whether a member in quarantine may have lost what people forbade: cancels, vetoes, freezes and a timelock.
+//! Decides whether a member in quarantine may have lost what people forbade: cancels, vetoes, freezes, halts and a
+//! timelock.
 //!
-//! The chain shows none of these, so a sweep does not make up for them. Their loss is harmless if more than n − q peers
-//! have kept their stores, because every quorum then includes one of those. Otherwise a person must bring them back.
+//! The chain shows none of these, so a sweep does not make up for them. Their loss is harmless once so many peers have
+//! kept their stores, and have passed their stops on, that each binding stop is among them. Otherwise a person must bring
+//! them back.
 
 use crate::{facts::Facts, prelude::*};
 
@@ -14,9 +16,9 @@ impl<R: Rules> Facts<'_, R> {
         let is_by_igra = |record: &ChainRecord| record.by_group && record.link.is_some();
         let found = match cause {
             QuarantineCause::StoreEmpty if self.chain.accepted.values().any(is_by_igra) => Prohibitions::Lost,
-            QuarantineCause::StoreEmpty if self.gaps.list.open().is_some() => Prohibitions::LostIfUsed,
-            // The wallet was funded before its signers ran, or the member was down for long.
-            QuarantineCause::StoreEmpty | QuarantineCause::CoinsUnexplained => Prohibitions::Kept,
+            QuarantineCause::StoreEmpty => Prohibitions::LostIfUsed,
+            // The member was down for long.
+            QuarantineCause::CoinsUnexplained => Prohibitions::Kept,
             QuarantineCause::PromiseUnknown
             | QuarantineCause::EpochUnknown
             | QuarantineCause::SignatureUnknown
@@ -31,12 +33,41 @@ impl<R: Rules> Facts<'_, R> {
     pub(crate) fn needs_confirmation(&self) -> bool {
         let may_have_lost = match self.readiness.prohibitions {
             Prohibitions::Kept => false,
-            Prohibitions::LostIfUsed => {
-                self.gaps.list.open().is_some() || !self.archive.tombstones_after(None, 1).is_empty()
-            }
+            Prohibitions::LostIfUsed => !self.is_new_group(),
             Prohibitions::Lost => true,
         };
-        let keepers = self.peers.known.keys().filter(|peer| self.peers.shows_kept_store(**peer));
-        may_have_lost && keepers.count() <= self.setup.members() - self.setup.quorum()
+        let keepers = || self.peers.known.keys().filter(|peer| self.has_stops_of(**peer));
+        may_have_lost && keepers().count() < self.keepers_needed()
+    }
+
+    /// Whether the wallet was funded before its signers first ran: it has never paid, and this member is not the only
+    /// one whose store is new.
+    fn is_new_group(&self) -> bool {
+        self.gaps.list.open().is_none()
+            && self.archive.tombstones_after(None, 1).is_empty()
+            && (self.setup.members() == 1 || self.peers.has_quarantined())
+    }
+
+    /// The number of peers among which an honest one has each stop that a quorum had: n − q may never have had it, and
+    /// f may lie. A member without peers always needs a person.
+    fn keepers_needed(&self) -> usize {
+        (self.setup.spare() + self.setup.may_lie() + 1).min(self.setup.members() - 1).max(1)
+    }
+
+    /// Whether a peer has kept its store, and this member now has all its stops. An older peer cannot list them.
+    fn has_stops_of(&self, peer: MemberIndex) -> bool {
+        if self.peers.is_before_0_4(&peer) || !R::holds(Rule::StopsShared) {
+            return self.peers.shows_kept_store(peer);
+        }
+        self.peers.known.get(&peer).zip(self.readiness.own_tag()).is_some_and(|(peer, tag)| {
+            peer.stops.next_question(tag).is_none() && !peer.stops.unadopted().any(|it| self.lacks_stop(it))
+        })
+    }
+
+    /// The question for the next page of a peer's stops, while this member may have lost its own.
+    pub(crate) fn question_for(&self, peer: MemberIndex) -> Option<AskStops> {
+        let asks = self.readiness.prohibitions != Prohibitions::Kept && !self.peers.is_before_0_4(&peer);
+        let tag = self.readiness.own_tag().filter(|_| asks && R::holds(Rule::StopsShared))?;
+        self.peers.known.get(&peer)?.stops.next_question(tag)
     }
 }

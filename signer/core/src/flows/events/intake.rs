@@ -78,12 +78,14 @@ impl<R: Rules> Coordinator<R> {
             EventRecord { deadline: self.facts().deadline_of(&event, dates), event, seen: dates.seen };
         self.out.write(Row::event(&key, &record, from.is_none()));
         self.out.note(Note::EventTaken { event: key, source: source.clone(), amount, from });
+        let has_unchecked_dates = note.is_none() && !self.clock.is_checked();
         let objection = note.map(|note| note.objection).unwrap_or_default();
         self.out.write_all((objection != Objection::default()).then(|| Row::objection(&key, &objection)));
         let proof_round = self.events.proofs.round;
         self.events.open(Session {
             proof_round,
             objection,
+            has_unchecked_dates,
             ..Session::new(record, self.setup.now.monotonic)
         });
         self.proposals.open_round(key);

@@ -80,6 +80,7 @@ impl<R: Rules> Coordinator<R> {
         let none = KnownProposal { proposal: id, body: false, approvals: 0, partials: 0 };
         let theirs = *theirs.unwrap_or(&none);
         let is_stopped = self.facts().is_stopped(&body);
+        let is_withheld = is_stopped && tracked.own.is_some() && body.kind == ProposalKind::Pay;
         let lacking =
             |has: u16, member: &MemberIndex| !is_stopped && *member != to && has & bit(*member) == 0;
         // If quorum and threshold are equal, the approval carries the partial.
@@ -96,6 +97,11 @@ impl<R: Rules> Coordinator<R> {
         }
         if lacking(theirs.partials, &self.setup.me) {
             self.send_partial(To::Member(to), id);
+        }
+        if is_withheld && theirs.approvals & bit(self.setup.me) == 0 && self.peers.show_withheld_once(to, id)
+        {
+            let proposal = borsh::to_vec(&body).expect("a vector takes all bytes");
+            self.out.send(To::Member(to), &Message::Withheld(Body { proposal }));
         }
         if !theirs.body {
             self.send_body(to, event, id, &body);

@@ -73,7 +73,11 @@ impl<R: Rules> Coordinator<R> {
             }
             Message::Body(body) => self.on_body(body),
             Message::AskHistory(asked) => self.on_ask_history(from, asked),
-            Message::History(page) => self.on_history(from, page),
+            Message::History(page) => self.on_history(from, page, Vec::new()),
+            Message::PaidHistory(PaidHistory { page, payments }) => self.on_history(from, page, payments),
+            Message::Stops(told) => self.on_stops(from, told),
+            Message::AskStops(asked) => self.on_ask_stops(from, asked),
+            Message::Withheld(body) => self.on_withheld(from, body),
             Message::Health(health) => {
                 self.peers.note_health(from, health, self.chain.virtual_daa());
                 Ok(())

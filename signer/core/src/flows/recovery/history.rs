@@ -16,6 +16,8 @@ use crate::{coordinator::Coordinator, parts::gaps::histories::Reach, prelude::*}
 // Maximum number of tombstones that one page looks at, and how many of them count as much work as one message.
 const MAX_LOOKED_AT: usize = 5_000;
 const LOOKED_AT_A_MESSAGE: usize = 1_000;
+// A page ends once its events and payments take this many bytes.
+const PAGE_BYTES: usize = 50_000;
 // Number of rounds in which members that have not answered are waited for, even if enough others have.
 const LATE_AFTER_ROUNDS: u32 = 3;
 // Number of rounds after which all members are asked again, if their answers differ.
@@ -55,21 +57,35 @@ impl<R: Rules> Coordinator<R> {
         // One more than fits shows whether there is a next page.
         let tombstones = self.archive.tombstones_after(asked.after, MAX_LOOKED_AT + 1);
         self.peers.count(from, tombstones.len() / LOOKED_AT_A_MESSAGE, self.setup.now.monotonic);
+        let (mut payments, mut bytes) = (Vec::new(), 0);
         for (looked, (event, stone)) in tombstones.iter().enumerate() {
             if (asked.from..=asked.to).contains(&stone.daa_score) {
-                page.ended.push(EndedEvent::of(*event, stone));
+                let told = (EndedEvent::of(*event, stone), self.facts().past_payment(event, stone));
+                bytes += borsh::object_length(&told).expect("a payment has a length");
+                page.ended.push(told.0);
+                payments.extend(told.1);
             }
-            let full = page.ended.len() == MAX_HISTORY_EVENTS || looked + 1 == MAX_LOOKED_AT;
+            let full =
+                page.ended.len() == MAX_HISTORY_EVENTS || bytes >= PAGE_BYTES || looked + 1 == MAX_LOOKED_AT;
             if full && looked + 1 < tombstones.len() {
                 page.upto = Some(*event);
                 break;
             }
         }
-        self.out.send(To::Member(from), &Message::History(page));
+        let message = match payments.is_empty() || self.peers.is_before_0_4(&from) {
+            true => Message::History(page),
+            false => Message::PaidHistory(PaidHistory { page, payments }),
+        };
+        self.out.send(To::Member(from), &message);
         Ok(())
     }
 
-    pub(crate) fn on_history(&mut self, from: MemberIndex, page: History) -> Result<(), Ignored> {
+    pub(crate) fn on_history(
+        &mut self,
+        from: MemberIndex,
+        page: History,
+        payments: Vec<PastPayment>,
+    ) -> Result<(), Ignored> {
         let gap = self.facts().wanted_history().ok_or(Ignored::NotAsked)?;
         self.gaps.histories.turn_to(&gap);
         let known = self.gaps.histories.pages.contains_key(&from);
@@ -79,7 +95,7 @@ impl<R: Rules> Coordinator<R> {
         if !self.gaps.histories.is_believed(from) {
             return Err(Ignored::TooMany);
         }
-        self.gaps.histories.add_page(from, page);
+        self.gaps.histories.add_page(from, page, payments);
         // In some groups all other members together are too few to be believed. But if each of them knows the history,
         // no quorum pays an event of it again.
         if self.gaps.histories.pages.len() + 1 == self.setup.members()
@@ -156,7 +172,9 @@ impl<R: Rules> Coordinator<R> {
         let (sure, unsure): (Vec<_>, Vec<_>) =
             said.into_iter().partition(|(_, by)| by.len() >= self.setup.believed_from());
         self.gaps.histories.note_taken(silent, sure.len());
-        for (EndedEvent { event, transaction, kind, daa_score }, _) in sure {
+        for (EndedEvent { event, transaction, kind, daa_score }, by) in sure {
+            let payment = self.gaps.histories.payment_of(&event, &by).filter(|_| kind == ProposalKind::Pay);
+            payment.into_iter().for_each(|payment| self.spend_as_told(payment, daa_score));
             self.end(event, kind, transaction, daa_score);
             self.out.note(Note::Final { events: vec![event], transaction });
         }

@@ -47,7 +47,7 @@ impl<R: Rules> Coordinator<R> {
         if !internal && approve.events.iter().all(|event| self.facts().has_ended(event)) {
             return Err(Ignored::FinalEvent);
         }
-        self.place_for(from, &approve)?;
+        self.place_for(from, &approve.proposal, &approve.events)?;
         let id = approve.proposal;
         self.proposals.add_approval(from, &approve, envelope)?;
         self.check_approval(id, from)?;
@@ -56,6 +56,22 @@ impl<R: Rules> Coordinator<R> {
             self.ask_for_body(from, &approve.events);
         }
         self.progress(id);
+        Ok(())
+    }
+
+    /// Takes the payment to which a member is bound although it sends no approval. The void of a cancelled request must
+    /// share an input with that payment.
+    pub(crate) fn on_withheld(&mut self, from: MemberIndex, body: Body) -> Result<(), Ignored> {
+        let proposal = Proposal::decode(&body.proposal).ok();
+        let proposal = proposal.filter(|it| it.kind == ProposalKind::Pay && !it.events.is_empty());
+        let proposal = proposal.ok_or(Ignored::Malformed(MessageKind::Withheld))?;
+        let (id, events) = (proposal.id(), proposal.events.clone());
+        self.place_for(from, &id, &events)?;
+        if !self.proposals.add_withheld(from, id) {
+            return Err(Ignored::Duplicate);
+        }
+        self.adopt(id, proposal);
+        events.into_iter().for_each(|event| self.recheck(event));
         Ok(())
     }
 
@@ -78,7 +94,8 @@ impl<R: Rules> Coordinator<R> {
     fn place_for(
         &mut self,
         from: MemberIndex,
-        Approve { proposal, events, .. }: &Approve,
+        proposal: &ProposalId,
+        events: &[EventKey],
     ) -> Result<(), Ignored> {
         if self.proposals.by_id.contains_key(proposal) {
             return Ok(());
@@ -89,7 +106,7 @@ impl<R: Rules> Coordinator<R> {
         }
         let is_told = |id: &&ProposalId| {
             self.facts().tracked(id).is_some_and(|tracked| {
-                tracked.known_from_peers_only() && tracked.approvals.contains_key(&from)
+                tracked.known_from_peers_only() && tracked.bound().any(|member| member == from)
             })
         };
         if self
@@ -136,7 +153,7 @@ impl<R: Rules> Coordinator<R> {
         let Err(reason) = self.proposals.check_approval(id, member, &self.setup) else { return Ok(()) };
         self.proposals.drop_approval(id, member);
         let is_empty = |tracked: Tracked| {
-            tracked.known_from_peers_only() && tracked.approvals.is_empty() && tracked.partials.is_empty()
+            tracked.known_from_peers_only() && tracked.bound().next().is_none() && tracked.partials.is_empty()
         };
         if self.facts().tracked(&id).is_some_and(is_empty) {
             self.drop_proposal(&id);

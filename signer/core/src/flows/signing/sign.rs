@@ -148,6 +148,12 @@ impl<R: Rules> Coordinator<R> {
         events.into_iter().for_each(|event| self.recheck(event));
     }
 
+    /// Continues with the proposals that a stop has kept back.
+    pub(crate) fn resume_proposals(&mut self) {
+        self.ask_for_waiting_signatures();
+        Vec::from_iter(self.proposals.by_id.keys().copied()).into_iter().for_each(|id| self.progress(id));
+    }
+
     /// Asks for the signatures of certified proposals, if this signer may make promises now.
     pub(crate) fn ask_for_waiting_signatures(&mut self) {
         for id in Vec::from_iter(self.promises.own.keys().copied()) {

@@ -2,7 +2,7 @@
 
 use super::{
     Events,
-    session::{HeldPayment, Session},
+    session::{Dates, HeldPayment, Session},
 };
 use crate::prelude::*;
 
@@ -85,6 +85,12 @@ impl Events {
         });
     }
 
+    /// Replaces the dates that a wrong clock gave an event.
+    pub(crate) fn set_dates(&mut self, event: &EventKey, Dates { seen, deadline }: Dates, out: &mut Out) {
+        self.change(event, |session| session.seen = seen);
+        self.set_deadline(event, deadline, out);
+    }
+
     /// Replaces the evidence of a waiting event. The row must be durable if a client waits for the answer.
     pub(crate) fn replace(&mut self, event: VerifiedEvent, is_promise: bool, out: &mut Out) {
         let key = event.payment.event;
@@ -111,6 +117,7 @@ impl Events {
             return false;
         }
         out.write(Row::objection(&event, &session.objection));
+        self.cancels.extend(session.objection.cancelled.as_ref().map(|it| (event, it.by.clone())));
         self.contradicted.extend((session.objection.contradicted && !before.contradicted).then_some(event));
         if self.waiting.contains(&event) {
             self.wait(event);

@@ -28,6 +28,9 @@ pub(crate) struct Events {
     /// needs nothing but the key.
     #[readonly]
     pub cancelled: BTreeMap<EventKey, UnixSeconds>,
+    /// Who has cancelled each of the cancelled open events, with or without a session.
+    #[readonly]
+    pub cancels: BTreeMap<EventKey, String>,
     /// Open events without an accepted transaction.
     #[readonly]
     pub waiting: Waiting,
@@ -87,19 +90,24 @@ impl Events {
         }
         let others =
             take(&mut records.objections).into_iter().filter(|(key, _)| archive.closed(key).is_some());
-        events.cancelled.extend(others.filter_map(|(key, objection)| Some((key, objection.cancelled?.utc))));
+        for (key, Cancelled { by, utc }) in others.filter_map(|(key, it)| Some((key, it.cancelled?))) {
+            events.cancelled.insert(key, utc);
+            events.cancels.insert(key, by);
+        }
         events
     }
 
     pub(crate) fn open(&mut self, session: Session) {
         let key = session.event.payment.event;
         self.cancelled.remove(&key);
+        self.cancels.extend(session.objection.cancelled.as_ref().map(|it| (key, it.by.clone())));
         self.sessions.insert(key, session);
     }
 
     /// Lets an event without a session wait for its void. Its row tells the next start which notes to read.
     pub(crate) fn open_cancelled(&mut self, event: EventKey, cancelled: Cancelled, out: &mut Out) {
         self.cancelled.insert(event, cancelled.utc);
+        self.cancels.insert(event, cancelled.by.clone());
         out.write(Row::objection(&event, &Objection { cancelled: Some(cancelled), ..Objection::default() }));
     }
 
@@ -118,6 +126,7 @@ impl Events {
     pub(crate) fn remove(&mut self, event: &EventKey) -> Option<Session> {
         self.stop_waiting(event);
         self.cancelled.remove(event);
+        self.cancels.remove(event);
         self.sessions.remove(event)
     }
 

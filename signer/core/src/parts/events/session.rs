@@ -9,6 +9,8 @@ pub(crate) struct Session {
     pub seen: UnixSeconds,
     /// The earliest deadline that any policy gave it.
     pub deadline: Option<UnixSeconds>,
+    /// It was first seen by this process, before the node had shown the time of the chain.
+    pub has_unchecked_dates: bool,
     /// When this process began to wait for it.
     pub since: Millis,
     /// Why this signer could not draft for it.
@@ -67,6 +69,7 @@ impl Session {
             event,
             seen,
             deadline,
+            has_unchecked_dates: false,
             since,
             blocked: None,
             shortage: None,

@@ -17,6 +17,8 @@ pub(crate) struct Histories {
     pub after: Option<EventKey>,
     /// The page of each member about the events after it.
     pub pages: BTreeMap<MemberIndex, History>,
+    /// The payments that came with the last page of each member.
+    payments: BTreeMap<MemberIndex, BTreeMap<EventKey, PastPayment>>,
     /// How often the members were asked for these pages.
     pub rounds: u32,
     /// Members that did not answer in time. They are not waited for again.
@@ -70,8 +72,21 @@ impl Histories {
         self.rounds = self.rounds.saturating_add(1);
     }
 
-    pub(crate) fn add_page(&mut self, from: MemberIndex, page: History) {
+    pub(crate) fn add_page(&mut self, from: MemberIndex, page: History, payments: Vec<PastPayment>) {
         self.pages.insert(from, page);
+        self.payments.insert(from, payments.into_iter().map(|payment| (payment.event, payment)).collect());
+    }
+
+    /// The payment of an event that most of these members report, or else the largest one. Its source counts only if
+    /// they agree on it, because a payment without a source counts against the limit of every source.
+    pub(crate) fn payment_of(&self, event: &EventKey, by: &[MemberIndex]) -> Option<PastPayment> {
+        let told = || by.iter().filter_map(|member| self.payments.get(member)?.get(event));
+        let votes = |one: &PastPayment| {
+            told().filter(|other| (other.amount, &other.recipient) == (one.amount, &one.recipient)).count()
+        };
+        let payment = told().max_by_key(|payment| (votes(payment), payment.amount))?.clone();
+        let agree = told().all(|other| other.source == payment.source);
+        Some(if agree { payment } else { PastPayment { source: UNKNOWN_SOURCE, ..payment } })
     }
 
     /// Forgets the pages, so that all members are asked for them again.

@@ -5,6 +5,7 @@ pub(crate) mod duplicates;
 pub(crate) mod equivocation;
 pub(crate) mod health;
 pub(crate) mod rate_limit;
+pub(crate) mod stops;
 
 use std::mem::take;
 
@@ -14,6 +15,7 @@ use self::{
     equivocation::{Promised, keep_proof},
     health::{OwnHealth, Told},
     rate_limit::{Answered, MAX_UNFORGOTTEN},
+    stops::PeerStops,
 };
 use crate::prelude::*;
 
@@ -42,6 +44,9 @@ pub(crate) struct Peer {
     pub told: Told,
     /// Requests that have lapsed at it, and were not known here when it said so.
     pub lapsed: BTreeSet<igra_tx::EventKey>,
+    pub stops: PeerStops,
+    /// The proposals that were shown to it as withheld since the last regular exchange.
+    shown_withheld: BTreeSet<ProposalId>,
 }
 
 /// All that this signer keeps about other members.
@@ -103,6 +108,16 @@ impl Peers {
         self.known.get(member).and_then(|peer| peer.hello.as_ref()).is_some_and(Hello::is_version_0_1)
     }
 
+    /// Whether a member ran a version before 0.4 when it was last heard.
+    pub(crate) fn is_before_0_4(&self, member: &MemberIndex) -> bool {
+        self.known.get(member).and_then(|peer| peer.hello.as_ref()).is_some_and(Hello::is_before_0_4)
+    }
+
+    /// Whether some member says that it is in quarantine.
+    pub(crate) fn has_quarantined(&self) -> bool {
+        self.hellos().any(|hello| hello.tag.is_some())
+    }
+
     /// Whether a member may have lost records. It says that it is in quarantine, or it has not said hello yet.
     pub(crate) fn may_have_forgotten(&self, member: MemberIndex) -> bool {
         self.known.get(&member).and_then(|peer| peer.hello.as_ref()).is_none_or(|hello| hello.tag.is_some())
@@ -162,7 +177,15 @@ impl Peers {
 
     /// Earlier reminders and questions may have been lost, so they are allowed again.
     pub(crate) fn allow_questions(&mut self) {
-        self.known.values_mut().for_each(|peer| (peer.reminded, peer.asked) = (false, false));
+        for peer in self.known.values_mut() {
+            (peer.reminded, peer.asked) = (false, false);
+            peer.shown_withheld.clear();
+        }
+    }
+
+    /// Whether a withheld approval may be shown to a member. It may once in each regular exchange.
+    pub(crate) fn show_withheld_once(&mut self, member: MemberIndex, proposal: ProposalId) -> bool {
+        !self.is_before_0_4(&member) && self.peer(member).shown_withheld.insert(proposal)
     }
 
     pub(crate) fn may_answer(&self, member: MemberIndex, now: Millis) -> Result<(), Ignored> {

@@ -24,6 +24,11 @@ impl Proposals {
         Ok(())
     }
 
+    /// Notes that a member withholds its approval. Returns whether that is news.
+    pub(crate) fn add_withheld(&mut self, from: MemberIndex, id: ProposalId) -> bool {
+        self.by_id.entry(id).or_default().withheld.insert(from)
+    }
+
     /// Checks an approval against the body of its proposal, once that is here. It must name the same events. It must
     /// carry a valid partial if q = m, and none otherwise.
     pub(crate) fn check_approval(

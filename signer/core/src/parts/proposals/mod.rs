@@ -41,6 +41,8 @@ pub(crate) struct HeardProposal {
     pub view: Option<u64>,
     /// Approvals of others, verified.
     pub approvals: BTreeMap<MemberIndex, Promise>,
+    /// Members that say that they have approved it, and keep that approval back because of a stop.
+    pub withheld: BTreeSet<MemberIndex>,
     /// Partials of others, verified.
     pub partials: BTreeMap<MemberIndex, Partial>,
     /// The signed messages with these partials, if they came separately from the approval.
@@ -66,6 +68,12 @@ impl HeardProposal {
     /// The events of its body. None if the body is not here.
     pub(crate) fn events(&self) -> &[EventKey] {
         self.body.as_ref().map_or(&[], |body| &body.events)
+    }
+
+    /// The other members that the anchor rule binds to it.
+    pub(crate) fn bound(&self) -> impl Iterator<Item = MemberIndex> {
+        let only_withheld = self.withheld.iter().filter(|member| !self.approvals.contains_key(member));
+        self.approvals.keys().chain(only_withheld).copied()
     }
 
     /// The events of its body, or those that each approval names while the body is not here.

@@ -23,6 +23,10 @@ pub(crate) struct Rulings {
     pub all: BTreeMap<RulingId, Ruling>,
     /// The stops among them, each with the last signed message in which each member carried it.
     pub stops: BTreeMap<RulingId, BTreeMap<MemberIndex, Arc<[u8]>>>,
+    /// The name under which the policy last listed the key of each stop.
+    pub guardians: BTreeMap<RulingId, String>,
+    /// The key of the last named stop that a regular exchange has sent.
+    pub last_named: Option<StopKey>,
     /// The last one that a regular exchange has sent. The next one goes on after it.
     last_sent: Option<RulingId>,
 }
@@ -38,9 +42,15 @@ impl RulingId {
 }
 
 impl Rulings {
-    pub(crate) fn restore(stored: Vec<Ruling>, group: GroupId) -> Self {
+    pub(crate) fn restore(records: &mut Records, group: GroupId) -> Self {
         let mut rulings = Self::default();
-        stored.into_iter().for_each(|ruling| rulings.insert(RulingId::of(&ruling, group), ruling));
+        for ruling in std::mem::take(&mut records.rulings) {
+            let id = RulingId::of(&ruling, group);
+            rulings
+                .guardians
+                .extend(records.guardians.remove(&ruling_hash(&ruling)).map(|name| (id.clone(), name)));
+            rulings.insert(id, ruling);
+        }
         rulings
     }
 
@@ -62,7 +72,21 @@ impl Rulings {
 
     pub(crate) fn remove(&mut self, id: &RulingId, out: &mut Out) {
         self.stops.remove(id);
-        out.write_all(self.all.remove(id).as_ref().map(Row::forget_ruling));
+        let Some(ruling) = self.all.remove(id) else { return };
+        out.write(Row::forget_ruling(&ruling));
+        out.write_all(self.guardians.remove(id).map(|_| Row::forget_guardian(&ruling_hash(&ruling))));
+    }
+
+    /// Records the name of a stop's guardian.
+    pub(crate) fn name(&mut self, id: &RulingId, name: &String, out: &mut Out) {
+        if let Some(ruling) = self.all.get(id).filter(|_| self.guardians.get(id) != Some(name)) {
+            out.write(Row::guardian(&ruling_hash(ruling), name));
+            self.guardians.insert(id.clone(), name.clone());
+        }
+    }
+
+    pub(crate) fn set_last_named(&mut self, key: Option<StopKey>) {
+        self.last_named = key;
     }
 
     /// Deletes those rulings on an event that are of no more use.

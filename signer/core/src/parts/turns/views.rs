@@ -51,7 +51,10 @@ impl Views {
         // A proposer that works through a queue keeps its turn, because two proposers would compete for UTXOs. The cap
         // limits the harm of one that is slow on purpose.
         let start = self.served_at.clamp(start, start.plus(timing.view_timeout_cap));
-        Some(Millis(start.0.saturating_add(self.timeout(group, timing).0)))
+        // A member that is ahead of the quorum waits twice as long. The members behind it believe only f + 1 reports, so
+        // they would otherwise stay behind at the same pace.
+        let times = if self.reached_by_quorum(group) < self.view { 2 } else { 1 };
+        Some(start.plus(Millis(self.timeout(group, timing).0.saturating_mul(times))))
     }
 
     /// The timeout grows by half with each view without progress. A member that is behind uses the shortest timeout.
@@ -173,6 +176,29 @@ mod tests {
         assert_eq!(deadline(1, 20_500), 21_000);
         assert_eq!(deadline(2, 20_900), 21_900);
         assert_eq!(deadline(3, 28_900), 29_000);
+    }
+
+    /// Seed 5006434 of version 0.3: one of four members is gone, and two have started again in view 0.
+    #[test]
+    fn two_members_catch_up_with_a_third_although_they_cannot_believe_it_alone() {
+        let group = group(4, 3, None);
+        let mut members = [0, 0, 4].map(|view| Views { view, failures: 20, ..waiting() });
+        for _ in 0..40 {
+            let reports = members.each_ref().map(|member| member.view);
+            for (me, member) in members.iter_mut().enumerate() {
+                let others = (0..3).filter(|other| usize::from(*other) != me);
+                others.for_each(|other| member.report(MemberIndex(other), reports[usize::from(other)]));
+            }
+            if reports == [reports[0]; 3] {
+                return;
+            }
+            let due =
+                members.iter_mut().filter_map(|member| Some((member.deadline(&group, &TIMING)?, member)));
+            let mut due = Vec::from_iter(due);
+            let now = due.iter().map(|(at, _)| *at).min().unwrap();
+            due.iter_mut().filter(|(at, _)| *at == now).for_each(|(_, member)| member.time_out(&group, now));
+        }
+        panic!("the members never meet: {members:?}");
     }
 
     #[test]

@@ -1,0 +1,97 @@
+//! Decides what the stops of people cover: cancels, vetoes, freezes and halts.
+
+use crate::{
+    facts::Facts,
+    parts::{events::Stage, rulings::RulingId},
+    prelude::*,
+};
+
+impl<'a, R: Rules> Facts<'a, R> {
+    /// Whether a stop keeps the approvals and partials of a proposal back, also those that were made before the stop.
+    pub(crate) fn is_stopped(&self, proposal: &Proposal) -> bool {
+        let is_halted = R::holds(Rule::Withheld) && self.readiness.is_halted();
+        let is_covered = |event: &EventKey| {
+            R::holds(Rule::Withheld) && self.events.cancels.contains_key(event)
+                || self.stop_of(event).is_some()
+        };
+        match proposal.kind {
+            ProposalKind::Pay => is_halted || proposal.events.iter().any(is_covered),
+            ProposalKind::Migrate => is_halted || self.is_frozen(),
+            ProposalKind::Void | ProposalKind::Sweep | ProposalKind::Consolidate => false,
+        }
+    }
+
+    /// The freeze or the veto that stops an event.
+    pub(crate) fn stop_of(&self, event: &EventKey) -> Option<Denial> {
+        let freeze = self.stop_about(None, DenialCode::Frozen);
+        freeze.or_else(|| self.stop_about(Some(*event), DenialCode::RefusedByGuardian))
+    }
+
+    pub(crate) fn has_stops(&self) -> bool {
+        self.rulings.stops.keys().any(|stop| self.is_in_force(stop))
+    }
+
+    pub(crate) fn is_frozen(&self) -> bool {
+        self.stop_about(None, DenialCode::Frozen).is_some()
+    }
+
+    fn stop_about(&self, event: Option<EventKey>, code: DenialCode) -> Option<Denial> {
+        self.rulings.about(event).filter(|_| R::holds(Rule::Stops)).find_map(|(id, ruling)| {
+            let (reason, guardian) = (ruling.says.reason()?, self.guardian_of(id)?);
+            Some(Denial::new(code, "guardians", format!("{guardian}: {reason}"), id.hash))
+        })
+    }
+
+    /// The name of a stop's guardian, if the newest policy has not lifted the stop. The policy must list the key among
+    /// its guardians, or the name that the key had.
+    pub(crate) fn guardian_of(&self, stop: &RulingId) -> Option<&'a String> {
+        let rules = &self.policy.rules;
+        let is_guardian =
+            |name: &&String| R::holds(Rule::GuardianName) && rules.restrictions.guardians.contains(name);
+        let by_key = rules.guardian(&stop.public_key).map(|guardian| &guardian.name);
+        let name = by_key.or_else(|| self.rulings.guardians.get(stop).filter(is_guardian));
+        name.filter(|_| !rules.restrictions.lifted.contains(&stop.hash))
+    }
+
+    /// Whether a stop has its guardian, and its event, if it has one, may still be paid.
+    pub(crate) fn is_in_force(&self, stop: &RulingId) -> bool {
+        let is_over = |event| matches!(self.stage(&event), Stage::Closed(_) | Stage::Ended(_));
+        self.guardian_of(stop).is_some() && !stop.event.is_some_and(is_over)
+    }
+
+    /// The next page of the cancels, vetoes and freezes that are in force.
+    pub(crate) fn stops_after(&self, after: Option<StopKey>) -> Vec<NamedStop> {
+        let cancels = self.events.cancels.range(keys_after(after.map(EventKey::from_bytes)));
+        let cancels = cancels.take(MAX_NAMED_STOPS).map(|(event, by)| NamedStop::cancel(*event, by));
+        let of_guardians = self.rulings.stops.keys().filter(|id| self.is_in_force(id)).filter_map(|id| {
+            let (ruling, by) = (self.rulings.all.get(id)?.clone(), self.guardian_of(id)?.clone());
+            Some(NamedStop::Guardian { ruling, by })
+        });
+        let by_key = BTreeMap::from_iter(cancels.chain(of_guardians).map(|stop| (stop.key(), stop)));
+        let later = by_key.into_iter().filter(|(key, _)| Some(*key) > after);
+        later.take(MAX_NAMED_STOPS).map(|(_, stop)| stop).collect()
+    }
+
+    /// Whether a stop that a peer names is missing here, and could still keep a payment from being made.
+    pub(crate) fn lacks_stop(&self, stop: &NamedStop) -> bool {
+        match stop {
+            NamedStop::Cancel { event, .. } => {
+                let is_noted =
+                    || self.archive.closed(event).is_some_and(|it| it.objection.cancelled.is_some());
+                !self.events.cancels.contains_key(event) && !self.has_ended(event) && !is_noted()
+            }
+            NamedStop::Guardian { ruling, .. } => {
+                let id = RulingId::of(ruling, self.setup.group.id());
+                !(self.rulings.all.contains_key(&id) && self.guardian_of(&id).is_some())
+                    && !self.policy.rules.restrictions.lifted.contains(&id.hash)
+                    && !id.event.is_some_and(|event| self.has_ended(&event))
+            }
+        }
+    }
+
+    /// How many peers must name a stop that does not prove itself. Outside quarantine it takes at least two, so that the
+    /// administrator of one member cannot void a request.
+    pub(crate) fn peers_for_adoption(&self) -> usize {
+        (self.setup.may_lie() + 1).max(if self.readiness.quarantine.is_some() { 1 } else { 2 })
+    }
+}

@@ -1,0 +1,42 @@
+//! Takes the time of the chain, and corrects what a wrong wall clock has dated before that time was known.
+
+use crate::{
+    coordinator::Coordinator,
+    parts::events::session::{Dates, Session},
+    prelude::*,
+};
+
+impl<R: Rules> Coordinator<R> {
+    pub(crate) fn on_block_time(&mut self, made: UnixSeconds, tolerance_seconds: u64) {
+        if !R::holds(Rule::ChainTime) {
+            return;
+        }
+        let was_checked = self.clock.is_checked();
+        self.clock.note_block(made, tolerance_seconds, self.setup.now.monotonic);
+        self.setup.now = self.clock.correct(self.setup.now);
+        if !was_checked {
+            self.correct_dates();
+        }
+    }
+
+    fn correct_dates(&mut self) {
+        let sessions = self.events.sessions.iter();
+        let corrected = sessions.filter_map(|(key, session)| Some((*key, self.corrected_dates(session)?)));
+        for (event, dates) in Vec::from_iter(corrected) {
+            self.events.set_dates(&event, dates, &mut self.out);
+            self.recheck(event);
+        }
+    }
+
+    /// None if the dates are right. Of the dates from an earlier process, only those in the future are known to be wrong.
+    fn corrected_dates(&self, session: &Session) -> Option<Dates> {
+        let Now { monotonic, utc } = self.setup.now;
+        let opened = UnixSeconds(utc.0.saturating_sub((monotonic.0 - session.since.0) / 1_000));
+        let seen = if session.has_unchecked_dates { opened } else { session.seen.min(opened) };
+        // A request that peers had given up before it came here stays overdue.
+        let is_given_up = |deadline| deadline < session.seen && Some(deadline) != session.event.deadline;
+        let kept = session.deadline.is_some_and(is_given_up).then(|| UnixSeconds(seen.0.saturating_sub(1)));
+        let deadline = self.facts().deadline_of(&session.event, Dates { seen, deadline: kept });
+        (!self.clock.agree(seen, session.seen)).then_some(Dates { seen, deadline })
+    }
+}

@@ -1,0 +1,113 @@
+//! Shares cancels, vetoes and freezes, so that a member that was away or has lost its store gets them.
+//!
+//! A cancel carries no signature that a peer could check, and neither does the stop of a guardian whose key has been
+//! replaced. So a member adopts these only if enough peers name them. It names a new cancel at once, and all its stops
+//! before each hello and in turn with the regular exchanges, also while it is halted or in quarantine.
+//!
+//! A member that may have lost stops also asks each peer for its whole list; see `facts/recovery/prohibitions.rs`.
+
+use crate::{coordinator::Coordinator, parts::rulings::RulingId, prelude::*};
+
+impl<R: Rules> Coordinator<R> {
+    pub(crate) fn name_cancel(&mut self, event: EventKey) {
+        let cancel = self.events.cancels.get(&event).map(|by| NamedStop::cancel(event, by));
+        self.name_stops(self.peers.up(), Vec::from_iter(cancel));
+    }
+
+    pub(crate) fn name_first_stops(&mut self, to: MemberIndex) {
+        self.name_stops(vec![to], self.facts().stops_after(None));
+    }
+
+    /// Names the next page of this signer's stops, and asks for those of its peers if it needs them.
+    pub(crate) fn exchange_stops(&mut self) {
+        let stops = self.facts().stops_after(self.rulings.last_named);
+        self.rulings.set_last_named(stops.get(MAX_NAMED_STOPS - 1).map(NamedStop::key));
+        self.name_stops(self.peers.up(), stops);
+        self.peers.up().into_iter().for_each(|peer| self.ask_for_stops(peer));
+    }
+
+    fn name_stops(&mut self, mut peers: Vec<MemberIndex>, stops: Vec<NamedStop>) {
+        peers.retain(|peer| {
+            R::holds(Rule::StopsShared) && !stops.is_empty() && !self.peers.is_before_0_4(peer)
+        });
+        let message = Message::Stops(StopsMessage { asked: None, stops });
+        peers.into_iter().for_each(|peer| self.out.send(To::Member(peer), &message));
+    }
+
+    fn ask_for_stops(&mut self, peer: MemberIndex) {
+        if let Some(question) = self.facts().question_for(peer) {
+            self.out.send(To::Member(peer), &Message::AskStops(question));
+        }
+    }
+
+    /// Answers only while this signer would sign. Otherwise it may lack stops itself, or have a halt, which is not
+    /// shared.
+    pub(crate) fn on_ask_stops(&mut self, from: MemberIndex, asked: AskStops) -> Result<(), Ignored> {
+        if self.facts().own_trouble().is_some() {
+            return Err(Ignored::Stopped);
+        }
+        self.facts().may_answer(from)?;
+        let stops = self.facts().stops_after(asked.after);
+        self.out.send(To::Member(from), &Message::Stops(StopsMessage { asked: Some(asked), stops }));
+        Ok(())
+    }
+
+    pub(crate) fn on_stops(&mut self, from: MemberIndex, told: StopsMessage) -> Result<(), Ignored> {
+        if told.stops.len() > MAX_NAMED_STOPS || !told.stops.iter().all(NamedStop::is_well_formed) {
+            return Err(Ignored::Malformed(MessageKind::Stops));
+        }
+        let (last, mut is_whole) = (told.stops.last().map(NamedStop::key), true);
+        for stop in told.stops {
+            is_whole &= self.take_named_stop(from, stop);
+        }
+        if !is_whole {
+            self.forget_needless_stops(from);
+            return Err(Ignored::TooMany);
+        }
+        if let Some(asked) = told.asked.filter(|asked| self.facts().question_for(from) == Some(*asked)) {
+            self.peers.note_page_of_stops(from, asked, last);
+            if self.facts().may_answer(from).is_ok() {
+                self.ask_for_stops(from);
+            }
+            self.leave_due();
+        }
+        Ok(())
+    }
+
+    /// Adopts a stop, or keeps it until more peers name it. Returns false if there is no room to keep it.
+    fn take_named_stop(&mut self, from: MemberIndex, stop: NamedStop) -> bool {
+        if let NamedStop::Guardian { ruling, .. } = &stop {
+            // A stop needs no peer's word while the policy lists its key.
+            let _ = self.take_ruling(&RulingId::of(ruling, self.setup.group.id()), ruling.clone());
+        }
+        if !self.facts().lacks_stop(&stop) {
+            return true;
+        }
+        let key = stop.key();
+        let mut named = self.peers.named_by_others(from, &key);
+        named.push(&stop);
+        let is_known_name = match &stop {
+            NamedStop::Cancel { .. } => true,
+            NamedStop::Guardian { by, .. } => self.policy.rules.restrictions.guardians.contains(by),
+        };
+        if named.len() < self.facts().peers_for_adoption() || !is_known_name {
+            return self.peers.note_stop(from, stop);
+        }
+        let most_named = named.iter().max_by_key(|one| named.iter().filter(|other| other == one).count());
+        match most_named.map_or(&stop, |stop| *stop).clone() {
+            NamedStop::Cancel { event, by } => _ = self.on_forbid(event, by),
+            NamedStop::Guardian { ruling, by } => {
+                self.store_ruling(&RulingId::of(&ruling, self.setup.group.id()), ruling, by)
+            }
+        }
+        self.peers.forget_stop(&key);
+        true
+    }
+
+    /// Forgets the stops of a peer that have been lifted, have ended, or have come by another way.
+    fn forget_needless_stops(&mut self, peer: MemberIndex) {
+        let named = self.peers.known.get(&peer).into_iter().flat_map(|peer| peer.stops.unadopted());
+        let needless = named.filter(|stop| !self.facts().lacks_stop(stop)).map(NamedStop::key);
+        Vec::from_iter(needless).iter().for_each(|key| self.peers.forget_stop(key));
+    }
+}

@@ -1,0 +1,81 @@
+//! The messages with which members share their cancels, vetoes and freezes.
+
+use borsh::{BorshDeserialize, BorshSerialize};
+use igra_group::tagged_hash;
+use igra_tx::EventKey;
+
+use crate::values::Ruling;
+
+const KEY_TAG: &str = "igra.dev 2026 key of a named stop v1";
+/// Maximum number of stops in one [`StopsMessage`].
+pub(crate) const MAX_NAMED_STOPS: usize = 48;
+/// Maximum length of the `by` of a [`NamedStop`].
+const MAX_BY_BYTES: usize = 600;
+
+/// The position of a stop among all stops of a member.
+pub(crate) type StopKey = [u8; 32];
+
+/// Asks a member for the next page of its stops.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+#[non_exhaustive]
+pub struct AskStops {
+    /// The sender's quarantine tag. No answer from before the loss of its store can have it.
+    pub tag: [u8; 32],
+    /// The key of the last stop on the previous page. None for the first page.
+    pub after: Option<[u8; 32]>,
+}
+
+/// Some of the sender's stops, in the order of their keys.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+#[non_exhaustive]
+pub struct StopsMessage {
+    /// The question that this page answers, if there was one. An empty page is the last one.
+    pub asked: Option<AskStops>,
+    /// The stops.
+    pub stops: Vec<NamedStop>,
+}
+
+/// A stop that is in force at the sender.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+#[non_exhaustive]
+pub enum NamedStop {
+    /// The cancel of a request that has not ended.
+    Cancel {
+        /// The cancelled request.
+        event: EventKey,
+        /// Who cancelled the request, and why.
+        by: String,
+    },
+    /// A veto or a freeze.
+    Guardian {
+        /// The veto or freeze, signed with a key that the policy may no longer list.
+        ruling: Ruling,
+        /// The name of the guardian who had that key.
+        by: String,
+    },
+}
+
+impl NamedStop {
+    /// Shortens a long reason, so that a page fits into a message.
+    pub(crate) fn cancel(event: EventKey, by: &str) -> Self {
+        Self::Cancel { event, by: by[..by.floor_char_boundary(MAX_BY_BYTES)].replace(char::is_control, " ") }
+    }
+
+    /// Members that name stops with the same key agree. The texts of a cancel may differ.
+    pub(crate) fn key(&self) -> StopKey {
+        match self {
+            Self::Cancel { event, .. } => *event.as_bytes(),
+            Self::Guardian { .. } => {
+                tagged_hash(KEY_TAG, &borsh::to_vec(self).expect("a vector takes all bytes"))
+            }
+        }
+    }
+
+    pub(crate) fn is_well_formed(&self) -> bool {
+        let (by, has_form) = match self {
+            Self::Cancel { by, .. } => (by, true),
+            Self::Guardian { ruling, by } => (by, ruling.says.is_stop() && ruling.may_be_valid()),
+        };
+        has_form && by.len() <= MAX_BY_BYTES && !by.contains(char::is_control)
+    }
+}
