@@ -40,9 +40,12 @@ def main():
         out.mkdir()
         with Group(programs, scratch) as group:
             store.end_events(group)
-            if args.release and (programs / "igra").exists():
+            with_igra = args.release and (programs / "igra").exists()
+            if with_igra:
                 cluster.freeze(group, out)
             store.leave_events_open(group)
+            if with_igra:
+                cluster.freeze_database(group, out)
             store.freeze(group, out)
             if args.release:
                 source = checkout(args.release, scratch / "source")

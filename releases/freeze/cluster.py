@@ -1,38 +1,64 @@
-"""Freezes the files that people keep: key backups, encrypted keys, and a list with its results.
+"""Freezes the files that people keep: key backups, encrypted keys, a list with its results, connection files, and a
+saved database.
 
-The command `igra` needs an API server that forwards ports to pods. A small stand-in forwards them to the real signers.
+The command `igra` needs an API server that forwards ports to pods and runs commands in them. A small stand-in leads both to
+the real signers.
 """
 
 import base64
 import hashlib
 import json
 import os
+import secrets
+import shlex
 import shutil
 import socket
 import struct
+import subprocess
 import threading
+from contextlib import contextmanager
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from urllib.parse import parse_qs, urlsplit
 
 from group import MEMBERS, RECIPIENT, TOKEN, run
 
 PASSWORD = "a password that guards nothing"
 
 
-def freeze(group, out):
+@contextmanager
+def igra_for(group):
+    """Yields a function that runs `igra` against the stand-in."""
     server = ThreadingHTTPServer(("127.0.0.1", 0), ApiServer)
-    server.group = group
+    server.group, server.token = group, secrets.token_hex()
     threading.Thread(target=server.serve_forever, daemon=True).start()
     home = group.folder / "home"
     access = home / f"treasury-{group.identity['group'][:8]}"
-    access.mkdir(parents=True)
+    access.mkdir(parents=True, exist_ok=True)
     (access / "api.token").write_text(TOKEN)
     shutil.copy(group.folder / "anna/signing.key", access / "approver.key")
-    (home / "kubeconfig").write_text(json.dumps(kubeconfig(f"http://127.0.0.1:{server.server_port}")))
+    (home / "kubeconfig").write_text(json.dumps(kubeconfig(f"http://127.0.0.1:{server.server_port}", token=server.token)))
     environment = {"PATH": os.environ["PATH"], "IGRA_HOME": home, "KUBECONFIG": home / "kubeconfig"}
+    try:
+        yield lambda *arguments: run(group.programs / "igra", *arguments, env=environment)
+    finally:
+        server.shutdown()
 
-    def igra(*arguments):
-        return run(group.programs / "igra", *arguments, env=environment)
 
+def freeze(group, out):
+    with igra_for(group) as igra:
+        freeze_keys(igra, group, out)
+        freeze_list(igra, out)
+        if "\n  token " in igra("--help") and "--out " in igra("help", "token", "new"):
+            freeze_connections(igra, group, out)
+
+
+def freeze_database(group, out):
+    with igra_for(group) as igra:
+        if "\n  database " in igra("--help"):
+            igra("database", "save", "--member", "alpha", "--to", out / "saved")
+
+
+def freeze_keys(igra, group, out):
     keys = out / "keys"
     keys.mkdir()
     (keys / "password").write_text(PASSWORD + "\n")
@@ -43,16 +69,28 @@ def freeze(group, out):
     (keys / "entry-encrypted.json").write_text(json.dumps(entry) + "\n")
     shutil.copy(group.folder / "encrypted/signing.key", keys / "encrypted.key")
 
+
+def freeze_list(igra, out):
     lines = ["id,address,amount,memo", f"001,{RECIPIENT},1.5,salary", f'may-bo,{RECIPIENT},2,"rent, ""May"""']
     (out / "payouts.csv").write_text("\n".join(lines) + "\n")
     igra("pay", "--file", out / "payouts.csv", "--yes")
-    server.shutdown()
 
 
-def kubeconfig(url):
+def freeze_connections(igra, group, out):
+    """One file has every optional field, and the other has none."""
+    folder, ca = out / "connections", group.folder / "ca.crt"
+    folder.mkdir()
+    key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", group.folder / "ca.key"]
+    run("openssl", "req", "-x509", *key, "-subj", "/CN=treasury", "-days", "36500", "-out", ca)
+    urls = [f"--url={name}=https://{name}.example:8080" for name in MEMBERS]
+    igra("token", "new", "shop", "--role", "submit,read", "--out", folder / "shop.json", "--ca", ca, *urls)
+    igra("token", "new", "reader", "--role", "read", "--out", folder / "reader.json")
+
+
+def kubeconfig(url, **user):
     return {
         "clusters": [{"name": "here", "cluster": {"server": url}}],
-        "users": [{"name": "here", "user": {}}],
+        "users": [{"name": "here", "user": user}],
         "contexts": [{"name": "here", "context": {"cluster": "here", "user": "here", "namespace": "treasury"}}],
         "current-context": "here",
     }
@@ -65,6 +103,11 @@ class ApiServer(BaseHTTPRequestHandler):
         path = self.path.split("?")[0].split("/")
         if path[-1] == "portforward":
             self.forward(path[-2].split("-")[1])
+        elif path[-1] == "exec":
+            self.execute(path[-2].split("-")[1])
+        elif path[-2:] == ["secrets", "tokens"]:
+            tokens = base64.b64encode((self.server.group.folder / "alpha/tokens.yaml").read_bytes()).decode()
+            self.answer(200, {"metadata": {"name": "tokens"}, "data": {"tokens.yaml": tokens}})
         elif path[-1] == "signergroups":
             self.answer(200, {"metadata": {}, "items": [self.signer_group()]})
         elif path[-2] == "grouppolicies":
@@ -74,6 +117,8 @@ class ApiServer(BaseHTTPRequestHandler):
 
     def do_POST(self):
         self.answer(201, json.loads(self.rfile.read(int(self.headers["content-length"]))))
+
+    do_PUT = do_POST
 
     def log_message(self, *_):
         pass
@@ -91,7 +136,8 @@ class ApiServer(BaseHTTPRequestHandler):
             {key: entry[key] for key in ["name", "publicKey", "transportId"]} | {"local": {"keySecretRef": {"name": "keys"}}}
             for entry in group.entries
         ]
-        spec = {"network": "simnet", "threshold": 2, "members": members, "policyRef": {"name": "treasury"}, "api": {}}
+        spec = {"network": "simnet", "threshold": 2, "members": members, "policyRef": {"name": "treasury"}}
+        spec["api"] = {"tokensSecretRef": {"name": "tokens"}}
         status = {"groupId": group.identity["group"], "address": group.identity["address"]}
         status["members"] = [{"name": name, "ready": True} for name in MEMBERS]
         return resource("SignerGroup", spec) | {"status": status}
@@ -102,7 +148,38 @@ class ApiServer(BaseHTTPRequestHandler):
         return resource("GroupPolicy", {"destinations": {"allow": [RECIPIENT]}, "approvers": approvers, "sources": sources})
 
     def forward(self, member):
-        """A WebSocket. Each frame begins with its channel, and each channel begins with the port."""
+        """Each channel begins with the port."""
+        self.open_websocket()
+        for channel in [0, 1]:
+            self.send_frame(struct.pack("<BH", channel, 8080))
+        host, port = self.server.group.configs[member]["api"]["listen"].split(":")
+        with socket.create_connection((host, int(port))) as signer:
+            threading.Thread(target=self.send_answers, args=[signer], daemon=True).start()
+            while frame := self.read_frame():
+                signer.sendall(frame[1:])
+
+    def execute(self, member):
+        """Runs a command with the member's data directory in place of the PVC. Only the holder of the kubeconfig may."""
+        if self.headers["authorization"] != f"Bearer {self.server.token}":
+            self.answer(401, {})
+            return
+        group, folder = self.server.group, self.server.group.folder / member
+        words = parse_qs(urlsplit(self.path).query)["command"]
+        command = [word.replace("/var/lib/igra", str(folder / "data")) for word in words]
+        # In a pod, the configuration is at its default path.
+        signer, config = (shlex.quote(str(file)) for file in [group.programs / "igra-signer", folder / "config.yaml"])
+        (folder / "igra-signer").write_text(f'#!/bin/sh\nexec {signer} "$@" --config {config}\n')
+        (folder / "igra-signer").chmod(0o755)
+        environment = {"PATH": f"{folder}:{os.environ['PATH']}"}
+        done = subprocess.run(command, check=False, capture_output=True, env=environment)
+        status = json.dumps({"status": "Success" if done.returncode == 0 else "Failure"}).encode()
+        self.open_websocket()
+        for channel, data in enumerate([done.stdout, done.stderr, status], 1):
+            for at in range(0, len(data), 100):
+                self.send_frame(bytes([channel]) + data[at : at + 100])
+
+    def open_websocket(self):
+        """Each frame begins with its channel."""
         key = self.headers["sec-websocket-key"] + "258EAFA5-E914-47DA-95CA-C5AB0DC85B11"
         self.send_response(101)
         self.send_header("upgrade", "websocket")
@@ -111,13 +188,6 @@ class ApiServer(BaseHTTPRequestHandler):
         self.send_header("sec-websocket-protocol", "v4.channel.k8s.io")
         self.end_headers()
         self.close_connection = True
-        for channel in [0, 1]:
-            self.send_frame(struct.pack("<BH", channel, 8080))
-        host, port = self.server.group.configs[member]["api"]["listen"].split(":")
-        with socket.create_connection((host, int(port))) as signer:
-            threading.Thread(target=self.send_answers, args=[signer], daemon=True).start()
-            while frame := self.read_frame():
-                signer.sendall(frame[1:])
 
     def send_answers(self, signer):
         try:

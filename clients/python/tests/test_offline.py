@@ -37,6 +37,15 @@ class OfflineTest(GroupTest):
                     Client.from_file(changed.name)
             self.assertNotIn("hunter2", str(raised.exception))
 
+    def test_the_connection_files_of_a_release_are_read(self) -> None:
+        for name in ["shop", "reader"]:
+            path = ROOT / f"releases/2554e5fb/connections/{name}.json"
+            file = json.loads(path.read_text())
+
+            client = Client.from_file(path)
+
+            self.assertEqual((client.group.id, client.source), (file["groupId"], file["source"]))
+
     def test_the_keys_of_a_sorted_wallet_may_be_in_any_order(self) -> None:
         group = group_of(WALLETS[0], public_keys=GROUP.public_keys[::-1])
 

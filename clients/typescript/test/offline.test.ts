@@ -33,6 +33,16 @@ test("a connection file is read, and its mistakes are named", (context) => {
   assert.throws(() => open("hunter2"), /`: it is not JSON$/);
 });
 
+test("the connection files of a release are read", () => {
+  for (const name of ["shop", "reader"]) {
+    const path = `releases/2554e5fb/connections/${name}.json`;
+
+    const client = Client.fromFile(new URL(`../../../../${path}`, import.meta.url));
+
+    assert.equal(client.group.id, read<{ groupId: string }>(path).groupId);
+  }
+});
+
 test("the keys of a sorted wallet may be in any order", () => {
   const group = groupOf(WALLETS[0], { publicKeys: GROUP.publicKeys.toReversed() });
 

@@ -115,6 +115,22 @@ mod tests {
     }
 
     #[test]
+    fn the_files_that_a_release_wrote_are_read_whole() {
+        for (text, has_key) in [
+            (include_str!("../../../releases/2554e5fb/connections/shop.json"), true),
+            (include_str!("../../../releases/2554e5fb/connections/reader.json"), false),
+        ] {
+            let read = Connection::parse(text).unwrap();
+
+            let (old, new) = (text.parse::<Value>().unwrap(), serde_json::to_value(&read).unwrap());
+            for (field, value) in old.as_object().unwrap() {
+                assert_eq!(new.get(field), Some(value), "{field}");
+            }
+            assert_eq!(read.key().unwrap().is_some(), has_key);
+        }
+    }
+
+    #[test]
     fn a_mistake_is_named_and_no_secret_is_quoted() {
         for (field, value, words) in [
             ("format", 2.into(), "only the format 1"),

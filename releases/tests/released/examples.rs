@@ -84,3 +84,31 @@ mod ha_deployment_1ba75f5d;
 #[path = "../../1ba75f5d/examples/signer/standalone_service.rs"]
 #[rustfmt::skip]
 mod standalone_service_1ba75f5d;
+
+#[path = "../../2554e5fb/examples/core/basic_coordination.rs"]
+#[rustfmt::skip]
+mod basic_coordination_2554e5fb;
+#[path = "../../2554e5fb/examples/core/custom_transport.rs"]
+#[rustfmt::skip]
+mod custom_transport_2554e5fb;
+#[path = "../../2554e5fb/examples/core/monitoring_integration.rs"]
+#[rustfmt::skip]
+mod monitoring_integration_2554e5fb;
+#[path = "../../2554e5fb/examples/core/policy_enforcement.rs"]
+#[rustfmt::skip]
+mod policy_enforcement_2554e5fb;
+#[path = "../../2554e5fb/examples/core/storage_migration.rs"]
+#[rustfmt::skip]
+mod storage_migration_2554e5fb;
+#[path = "../../2554e5fb/examples/signer/custom_event_source.rs"]
+#[rustfmt::skip]
+mod custom_event_source_2554e5fb;
+#[path = "../../2554e5fb/examples/signer/embedded_coordinator.rs"]
+#[rustfmt::skip]
+mod embedded_coordinator_2554e5fb;
+#[path = "../../2554e5fb/examples/signer/ha_deployment.rs"]
+#[rustfmt::skip]
+mod ha_deployment_2554e5fb;
+#[path = "../../2554e5fb/examples/signer/standalone_service.rs"]
+#[rustfmt::skip]
+mod standalone_service_2554e5fb;

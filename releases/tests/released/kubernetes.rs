@@ -33,8 +33,9 @@ fn the_definitions_have_every_field() {
 #[test]
 fn sample_resources_are_read_without_losing_a_field() {
     for release in frozen::having("resources") {
-        let all =
-            files(&release.join("resources")).into_iter().flat_map(|file| documents(&frozen::text(&file)));
+        // The reader must replace this placeholder in the sample of a bridge.
+        let filled = |file: PathBuf| documents(&frozen::text(&file).replace("FIRST_UNPAID_NONCE", "0"));
+        let all = files(&release.join("resources")).into_iter().flat_map(filled);
         let is_ours =
             |sample: &Value| sample["apiVersion"].as_str().is_some_and(|it| it.starts_with("igra.dev/"));
         let samples: Vec<Value> = all.filter(is_ours).collect();
@@ -50,7 +51,7 @@ fn sample_resources_are_read_without_losing_a_field() {
                 "SignerGroup" => json!(SignerGroup::deserialize(&sample).unwrap()),
                 _ => json!(GroupPolicy::deserialize(&sample).unwrap()),
             };
-            frozen::assert_kept(&sample, &read, &format!("{release:?}"));
+            frozen::assert_kept(&without_empty_lists(&sample), &read, &format!("{release:?}"));
         }
     }
 }
@@ -134,6 +135,13 @@ fn patched(base: &Value, patch: &Value) -> Value {
     let mut result = base.clone();
     fields.iter().for_each(|(name, value)| result[name] = patched(&base[name], value));
     result
+}
+
+/// A resource leaves out an empty list when it is written.
+fn without_empty_lists(value: &Value) -> Value {
+    let Some(fields) = value.as_object() else { return value.clone() };
+    let kept = fields.iter().filter(|(_, value)| !value.as_array().is_some_and(Vec::is_empty));
+    Value::Object(kept.map(|(name, value)| (name.clone(), without_empty_lists(value))).collect())
 }
 
 fn files(path: &Path) -> Vec<PathBuf> {

@@ -38,6 +38,15 @@ impl Member {
         member
     }
 
+    /// With the copy from `igra database save`.
+    pub fn with_saved_database(release: &Path) -> Self {
+        let member = Self::with_new_volume(release);
+        let copy = release.join("saved").read_dir().unwrap().next().unwrap().unwrap().path();
+        fs::create_dir(&member.config.data_dir).unwrap();
+        frozen::output(Command::new("tar").arg("-xf").arg(copy).arg("-C").arg(&member.config.data_dir));
+        member
+    }
+
     pub fn with_new_volume(release: &Path) -> Self {
         let folder = tempfile::tempdir().unwrap();
         for file in ["config.yaml", "policy.yaml", "tokens.yaml", "signing.key", "transport.key"] {

@@ -118,6 +118,27 @@ fn a_signer_starts_on_every_store_and_does_not_pay_again() {
 }
 
 #[test]
+fn a_signer_starts_on_every_saved_database_in_quarantine_and_knows_its_payments_and_cancels() {
+    for release in frozen::having("saved") {
+        let member = Member::with_saved_database(&release);
+        assert_eq!(member.json(&["debug", "verify-database"])["faults"], json!([]), "{release:?}");
+
+        let _running = member.start();
+
+        let (_, group) = member.ask("GET /v1/group", "");
+        assert_eq!(group["quarantine"]["causes"], json!(["backup"]), "{release:?}");
+        let old = |id: &str| member.answers["events"][id]["answer"].clone();
+        let new =
+            |id: &str| member.ask(&format!("GET /v1/events/{}", old(id)["event"].as_str().unwrap()), "").1;
+        assert_eq!(new("paid")["state"], "paid", "{release:?}");
+        assert_eq!(new("paid")["transaction"], old("paid")["transaction"], "{release:?}");
+        for id in ["cancelled", "cancelled-and-closed"] {
+            assert_eq!(new(id)["denial"]["code"], "cancelled", "{release:?}: {id}");
+        }
+    }
+}
+
+#[test]
 fn the_version_in_which_records_are_written_has_a_frozen_store() {
     let members: Vec<Member> = frozen::having("member").iter().map(|release| Member::of(release)).collect();
     let version_of = |member: &Member| {

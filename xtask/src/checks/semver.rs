@@ -20,7 +20,8 @@ use crate::{
 };
 
 /// Each release with its libraries.
-const RELEASES: [(&str, &[&str]); 2] = [("ba67056f", CRATES.split_at(11).0), ("1ba75f5d", &CRATES)];
+const RELEASES: [(&str, &[&str]); 3] =
+    [("ba67056f", CRATES.split_at(11).0), ("1ba75f5d", &CRATES), ("2554e5fb", &CRATES)];
 
 /// The libraries whose items are promised, in the order in which they were released.
 const CRATES: [&str; 13] = [

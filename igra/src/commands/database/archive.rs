@@ -94,6 +94,15 @@ mod tests {
         assert_eq!(newest(folder.path(), "g-b"), None);
     }
 
+    #[test]
+    fn the_copy_that_a_release_saved_is_found_and_opens() {
+        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("../releases/2554e5fb/saved");
+
+        let copy = newest(&folder, "treasury-alpha").unwrap();
+
+        Archive::open(copy).unwrap();
+    }
+
     fn tar_of(name: &str) -> Vec<u8> {
         let folder = tempfile::tempdir().unwrap();
         fs::create_dir(folder.path().join(name)).unwrap();

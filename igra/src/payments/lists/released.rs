@@ -10,7 +10,7 @@ use crate::payments::request::Wallet;
 
 #[test]
 fn the_lines_that_a_release_settled_count_as_paid_with_their_transactions() {
-    for release in ["ee1e423", "ba67056f", "1ba75f5d"] {
+    for release in ["ee1e423", "ba67056f", "1ba75f5d", "2554e5fb"] {
         resume(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../releases").join(release));
     }
 }

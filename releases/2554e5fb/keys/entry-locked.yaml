@@ -1,0 +1,4 @@
+name: locked
+network: simnet
+publicKey: ea17f0c25d89093e5488206e31a6cbe83c94eb8646b631f72a1a9570b55c4508
+transportId: c40b36a54b4baadd3c4b7fd6c1554cc11a15e74956622c307ca658da9d815689

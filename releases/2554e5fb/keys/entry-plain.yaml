@@ -1,0 +1,4 @@
+name: plain
+network: simnet
+publicKey: 78b0872ef6b22ebca1a0368776a27251ea3b72c2b09938cc3f6ee9f32c405b48
+transportId: a7183cd529351e8cfb18c292cdc02d74ec557a0eac39bfa55cce827b2f5f2769

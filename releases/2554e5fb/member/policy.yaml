@@ -1,0 +1,45 @@
+{
+  "amount": {
+    "minSompi": 100000000,
+    "maxSompi": 300000000000
+  },
+  "volumes": [
+    {
+      "name": "day",
+      "window": {
+        "seconds": 86400
+      },
+      "limitSompi": 200000000000,
+      "scope": "group"
+    }
+  ],
+  "destinations": {
+    "allow": [
+      "kaspasim:qznfp9k9c7t6kfj09uwl5zjyrlfradjy5x7ytqgfurtntkjlygp97za27qtcg"
+    ]
+  },
+  "approvers": [
+    {
+      "name": "anna",
+      "scheme": "schnorr",
+      "publicKey": "0af580f33dfe6471518e81d657138e9c393b1be27e8d53bb7cf6a15ba10638c0"
+    }
+  ],
+  "sources": [
+    {
+      "name": "desk",
+      "deadlineSeconds": 86400,
+      "api": {
+        "approvers": [
+          "anna"
+        ],
+        "approvals": 1
+      }
+    }
+  ],
+  "fee": {
+    "maxSompiPerGram": 1000,
+    "maxSompi": 100000000,
+    "replaceAfterMs": 600000
+  }
+}
