@@ -34,6 +34,7 @@ mod small_coins;
 mod sources;
 mod split;
 mod statements;
+mod stops;
 mod takeover;
 mod tls;
 mod vault;

@@ -1,0 +1,132 @@
+//! Tests cancels and halts that reach alpha and beta while gamma is down.
+
+use std::collections::BTreeMap;
+
+use igra_config::PolicyFile;
+use igra_devnet::{Flow, Link};
+
+use super::{
+    ALPHA, BETA, EVERYBODY, GAMMA, change_policy, pays_nothing_but, plan, replace_disk, until_held,
+    wait_of_12_hours,
+};
+use crate::{
+    restored::{keep_copies, put_back},
+    world::{Plan, World},
+};
+
+const STOPPED: &str = "stopped";
+/// A request that is held like [`STOPPED`], and is not cancelled.
+const OTHER: &str = "other";
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_signature_from_before_a_cancel_does_not_reach_a_member_that_returns() {
+    let (mut world, betas_node) = signed_by_alpha_alone().await;
+
+    cancel_at_alpha_and_beta(&world).await;
+    bring_gamma_back(&mut world).await;
+
+    pays_nothing_but(&world, &[]).await;
+    betas_node.set(Flow::OPEN);
+    world.until(STOPPED, GAMMA, |view| view["state"] == "void").await;
+    world.paid_once(&[]).await;
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only long-tests"]
+async fn a_signature_from_before_a_halt_reaches_a_member_that_returns_only_after_the_resume() {
+    let (mut world, betas_node) = signed_by_alpha_alone().await;
+
+    at_alpha_and_beta(&world, &["halt", "--reason", "an incident"]).await;
+    bring_gamma_back(&mut world).await;
+
+    pays_nothing_but(&world, &[]).await;
+    betas_node.set(Flow::OPEN);
+    at_alpha_and_beta(&world, &["halt", "clear", "--reason", "it is over"]).await;
+    world.paid_once(&[world.paid_at(STOPPED, GAMMA).await]).await;
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only long-tests"]
+async fn a_cancel_survives_the_loss_of_one_disk() {
+    let (mut world, earlier) = with_two_held_requests().await;
+    world.fleet.signers[GAMMA].kill().await.unwrap();
+    cancel_at_alpha_and_beta(&world).await;
+
+    replace_disk(&mut world, BETA).await;
+
+    pays_only_the_other_after_the_quarantine(&mut world, earlier).await;
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only long-tests"]
+async fn a_cancel_survives_the_restore_of_one_disk() {
+    let (mut world, earlier) = with_two_held_requests().await;
+    let copies = keep_copies(&mut world, &[BETA]).await;
+    world.fleet.signers[GAMMA].kill().await.unwrap();
+    cancel_at_alpha_and_beta(&world).await;
+
+    put_back(&mut world, &[BETA], &copies).await;
+
+    pays_only_the_other_after_the_quarantine(&mut world, earlier).await;
+    world.stop().await;
+}
+
+/// gamma is down and so is the link to beta's node, so the payment of [`STOPPED`] has only alpha's signature.
+async fn signed_by_alpha_alone() -> (World, Link) {
+    let node = World::node().await;
+    let betas_node = Link::to(node.options().rpc.unwrap()).await.unwrap();
+    let own_nodes = BTreeMap::from([("beta".to_owned(), betas_node.rpc_url())]);
+    let mut world = World::start_on(node, Plan { own_nodes, ..plan(PolicyFile::default()) }).await;
+    world.fleet.signers[GAMMA].kill().await.unwrap();
+    betas_node.set(Flow::Cut);
+    world.until_group(BETA, |group| group["nodeSynced"] == false).await;
+    world.post(STOPPED, ALPHA).await;
+    world.until(STOPPED, ALPHA, |view| view["ownApprovals"][0].is_string()).await;
+    (world, betas_node)
+}
+
+/// Also returns an earlier payment, by which a member with an empty database sees that it may have lost something.
+async fn with_two_held_requests() -> (World, String) {
+    let world = World::start(plan(PolicyFile::default())).await;
+    let earlier = world.pay("earlier", ALPHA).await;
+    change_policy(&world, |policy| policy.restrictions.above = vec![wait_of_12_hours()]).await;
+    for id in [STOPPED, OTHER] {
+        world.post(id, ALPHA).await;
+        until_held(&world, id, "wait", &EVERYBODY).await;
+    }
+    (world, earlier)
+}
+
+async fn cancel_at_alpha_and_beta(world: &World) {
+    at_alpha_and_beta(world, &["forbid", "--reason", "a mistake", &World::key(STOPPED)]).await;
+}
+
+async fn at_alpha_and_beta(world: &World, command: &[&str]) {
+    for member in [ALPHA, BETA] {
+        world.fleet.signers[member].command(command).await.unwrap();
+    }
+}
+
+/// Starts gamma, and waits until it has its node and both peers.
+async fn bring_gamma_back(world: &mut World) {
+    world.fleet.signers[GAMMA].start().unwrap();
+    for member in EVERYBODY {
+        world
+            .until_group(GAMMA, |group| group["nodeSynced"] == true && group["members"][member]["up"] == true)
+            .await;
+    }
+}
+
+/// beta has forgotten the cancel and gamma has missed it, and the two are a quorum.
+async fn pays_only_the_other_after_the_quarantine(world: &mut World, earlier: String) {
+    world.until_group(BETA, |group| group["quarantine"].is_object()).await;
+    bring_gamma_back(world).await;
+    world.until_group(BETA, |group| group["group"].is_string() && group["quarantine"].is_null()).await;
+    world.ready().await;
+    change_policy(world, |policy| policy.restrictions.above.clear()).await;
+    let other = world.paid_at(OTHER, BETA).await;
+    pays_nothing_but(world, &[earlier, other]).await;
+}

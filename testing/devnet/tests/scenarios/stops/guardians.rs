@@ -1,0 +1,53 @@
+//! Tests that a veto or freeze belongs to the guardian's name, and not to a key.
+
+use igra_config::{Approver, ApproverScheme, PolicyFile};
+use igra_group::Digest;
+use serde_json::Value;
+
+use super::{ALPHA, EVERYBODY, change_policy, pays_nothing_but, plan, until_held};
+use crate::world::{FUNDS, World};
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_new_key_for_a_guardian_lifts_neither_her_freeze_nor_her_veto() {
+    let mut world = World::prepare(World::node().await, plan(PolicyFile::default())).await;
+    let (stolen, new) = (key_of_anna(&world, "stolen").await, key_of_anna(&world, "new").await);
+    let name_her = |policy: &mut PolicyFile| {
+        policy.approvers = vec![stolen.clone()];
+        policy.restrictions.guardians = vec![stolen.name.clone()];
+    };
+    world.fleet.change_policy(name_her).unwrap();
+    world.begin(&[FUNDS]).await;
+    stop_as_anna(&world, &format!("refuse {} --unseen", World::key("vetoed"))).await;
+    let freeze = stop_as_anna(&world, "freeze").await;
+    for id in ["vetoed", "frozen"] {
+        world.post(id, ALPHA).await;
+        until_held(&world, id, "frozen", &EVERYBODY).await;
+    }
+
+    change_policy(&world, |policy| policy.approvers = vec![new.clone()]).await;
+
+    pays_nothing_but(&world, &[]).await;
+    change_policy(&world, |policy| policy.restrictions.lifted = vec![freeze]).await;
+    let frozen = world.paid_at("frozen", ALPHA).await;
+    world.paid_once(std::slice::from_ref(&frozen)).await;
+    until_held(&world, "vetoed", "refused_by_guardian", &EVERYBODY).await;
+    change_policy(&world, |policy| policy.restrictions.guardians.clear()).await;
+    world.paid_once(&[frozen, world.paid_at("vetoed", ALPHA).await]).await;
+    world.stop().await;
+}
+
+/// Creates a key in this folder.
+async fn key_of_anna(world: &World, folder: &str) -> Approver {
+    let keygen = format!("igra-signer keygen --member anna --network simnet --out {folder} --output json");
+    let entry: Value = serde_json::from_str(&world.shell(&keygen).await).unwrap();
+    let public_key = entry["publicKey"].as_str().unwrap().to_owned();
+    Approver { name: "anna".to_owned(), scheme: ApproverScheme::Schnorr, public_key }
+}
+
+/// Returns the hash of the veto or freeze, which is binding.
+async fn stop_as_anna(world: &World, command: &str) -> Digest {
+    let options = "--reason theft --config alpha/config.yaml --key stolen/signing.key --output json";
+    let printed = world.shell(&format!("igra {command} {options}{}", world.urls())).await;
+    let stop: Value = serde_json::from_str(&printed).unwrap();
+    serde_json::from_value(stop["hash"].clone()).unwrap()
+}
