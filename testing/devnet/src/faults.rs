@@ -1,14 +1,20 @@
 //! `igra-devnet faults` lets a 3-of-4 group pay while its signers and Kaspa nodes fail, and checks what it promises.
 //!
-//! `schedule` says which fault comes when, and `site` causes it. `client` pays, cancels and deposits meanwhile. `observe`
-//! reads the chain and the members, `checker` judges each of these views, and `feeds` compares the ledgers at the end.
+//! `schedule` says which fault comes when, and `site` causes it. `client` pays, cancels and deposits meanwhile, and
+//! `stops` issues the planned cancels, vetoes, freezes and halts. `observe` reads the chain and the members, `checker` judges
+//! each of these views, and `feeds` compares the ledgers at the end.
 
+mod audit;
 mod checker;
 mod client;
+mod commands;
 mod feeds;
 mod observe;
+mod planned_stop;
+mod policy;
 mod schedule;
 mod site;
+mod stops;
 
 use std::{
     path::PathBuf,
@@ -22,9 +28,10 @@ use tokio::time::sleep;
 use self::{
     checker::{Checker, Finding, Promise},
     client::Client,
-    observe::State,
-    schedule::{Planned, Schedule},
+    observe::{BlockTimes, State},
+    schedule::{Item, Schedule},
     site::Site,
+    stops::Stops,
 };
 
 /// The time between two looks at the group.
@@ -37,15 +44,15 @@ const ENDS_WITHIN: u64 = 5 * site::DEPTHS.final_;
 #[derive(Clone, Debug, clap::Args)]
 #[non_exhaustive]
 pub struct FaultsPlan {
-    /// Decides the faults, the client's requests and the miners' turns.
+    /// Decides the faults, the stops, the client's requests and the miners' turns.
     #[arg(long, default_value_t = 1)]
     seed: u64,
     /// How long random faults come. Afterwards the run needs a few minutes to end.
     #[arg(long, default_value_t = 10, value_parser = clap::value_parser!(u64).range(1..=600))]
     minutes: u64,
-    /// These faults instead of random ones, as a run prints them: 20-80:stall:alpha,30-50:kill:beta
+    /// These faults and stops instead of random ones, as a run prints them: 20-80:stall:alpha,30-50:veto:beta+gamma:held
     #[arg(long, value_delimiter = ',', value_name = "FROM-TO:KIND:MEMBER", conflicts_with = "minutes")]
-    faults: Vec<Planned>,
+    faults: Vec<Item>,
     /// The igra-signer to run; by default the one beside this program.
     #[arg(long)]
     signer_bin: Option<PathBuf>,
@@ -63,9 +70,10 @@ pub async fn run(plan: FaultsPlan, stop: impl Future<Output = ()>) -> anyhow::Re
     eprintln!("to repeat these faults: --faults {schedule}");
     let mut site = Site::prepare(plan.seed, plan.signer_bin, plan.folder).await?;
     let (mut client, mut checker) = (Client::new(plan.seed), Checker::default());
+    let mut stops = Stops::new(&schedule.stops);
     let work = async {
         site.start().await?;
-        exercise(&mut site, &schedule, &mut client, &mut checker).await
+        exercise(&mut site, &schedule, &mut client, &mut stops, &mut checker).await
     };
     let outcome = tokio::select! {
         outcome = work => outcome,
@@ -79,6 +87,8 @@ pub async fn run(plan: FaultsPlan, stop: impl Future<Output = ()>) -> anyhow::Re
         "requests": client.requests.len(),
         "void": client.requests.iter().filter(|request| request.is_void()).count(),
         "deposits": client.deposits.len(),
+        "stops": schedule.stops.len(),
+        "bindingStops": stops.succeeded,
         "longestWaitInBlocks": checker.longest_wait,
         "findings": checker.findings,
     });
@@ -92,10 +102,11 @@ async fn exercise(
     site: &mut Site,
     schedule: &Schedule,
     client: &mut Client,
+    stops: &mut Stops,
     checker: &mut Checker,
 ) -> anyhow::Result<()> {
     let (began, mut changes) = (Instant::now(), schedule.changes());
-    let (mut healed_at, mut shown) = (None, began);
+    let (mut healed_at, mut shown, mut times) = (None, began, BlockTimes::new());
     loop {
         let second = began.elapsed().as_secs();
         while let Some(change) = changes.pop_front_if(|change| change.second <= second) {
@@ -106,16 +117,22 @@ async fn exercise(
             }
         }
         site.confirm_policies().await;
-        let view = observe::look(site, &mut client.requests, began.elapsed()).await?;
+        let mut view = observe::look(site, &mut client.requests, began.elapsed()).await?;
+        view.is_halted_by_run = stops.is_halted;
+        observe::date_payments(&site.dag.hub, &view, &mut times).await?;
         let known = checker.findings.len();
         checker.judge(&view, &client.requests);
-        client.step(site, &view, !changes.is_empty()).await?;
+        checker.judge_stops(&view, &client.requests, &site.logs, &stops.binding);
+        checker.judge_limits(&view, &client.requests, &times);
+        stops.step(site, &view, &mut client.requests).await?;
+        let is_busy = !changes.is_empty() || !stops.have_ended();
+        client.step(site, &view, is_busy).await?;
         if shown.elapsed() >= PROGRESS_EVERY {
             eprintln!("{second:>5} s  {view}; {client}");
             shown = Instant::now();
         }
         let mut has_ended = false;
-        if changes.is_empty() && !view.node_works.contains(&false) {
+        if !is_busy && !view.node_works.contains(&false) {
             let left = match client.unfinished(&view) {
                 Some(left) => Some((Promise::EndsAfterHealing, left)),
                 None => feeds::difference(site, client).await?.map(|text| (Promise::FeedsEqualChain, text)),
@@ -130,6 +147,12 @@ async fn exercise(
             .iter()
             .for_each(|found| eprintln!("{second:>5} s  FINDING: {}", found.text));
         if has_ended {
+            let has_read_logs =
+                site.logs.iter().flat_map(|log| &log.facts).any(|it| !it.approved().is_empty());
+            ensure!(
+                has_read_logs || view.payments.is_empty(),
+                "no audit log shows an approval, so no stop was judged"
+            );
             return Ok(());
         }
         sleep(STEP).await;

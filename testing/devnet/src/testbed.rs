@@ -17,8 +17,9 @@ use crate::{
     signer_binary,
     up::fresh_address,
 };
-pub(crate) use security::confirm_policy;
+use security::start_amended;
 pub use security::start_secured;
+pub(crate) use security::{confirm_policy, sign_next_policy};
 
 pub(crate) const BLOCK_INTERVAL: Duration = Duration::from_millis(100);
 /// The node prunes after five minutes, so that it does so within a run.
@@ -154,7 +155,7 @@ impl Testbed {
             let mut depths = profile.depths();
             depths.final_ = options.final_depth.unwrap_or(depths.final_);
             for fleet in std::iter::once(&mut testbed.fleet).chain(&mut testbed.control) {
-                start_signers(fleet, options, depths).await?;
+                start_signers(fleet, options, depths, |_| ()).await?;
             }
             eprintln!("  depositing the funds, and mining until they can be spent");
             testbed.fund(options.funds).await?;
@@ -244,10 +245,12 @@ impl Profile {
     }
 }
 
+/// `amend` changes a signed policy before its owners sign it.
 pub(crate) async fn start_signers(
     fleet: &mut Fleet,
     options: &TestbedOptions,
     depths: Depths,
+    amend: fn(&mut PolicyFile),
 ) -> anyhow::Result<()> {
     for signer in &fleet.signers {
         fleet.group = signer.change_config(|config| config.depths = depths)?.group()?;
@@ -258,7 +261,7 @@ pub(crate) async fn start_signers(
         options.funds.saturating_add(options.reserve.as_ref().map_or(Sompi::ZERO, |it| it.funds));
     match options.profile {
         Profile::Quick => fleet.start_signers()?,
-        Profile::Production | Profile::Prepared => start_secured(fleet, daily_limit).await?,
+        Profile::Production | Profile::Prepared => start_amended(fleet, daily_limit, amend).await?,
     }
     fleet.await_ready(READY_WITHIN).await
 }

@@ -1,18 +1,24 @@
 //! Judges each view of the run against the group's promises. It believes only the hub's chain.
 
+mod limits;
+mod stops;
+
 use std::{collections::BTreeMap, time::Duration};
 
 use serde::Serialize;
 
+use self::stops::{BeforeStop, StoredStops};
 use super::{
+    audit::AuditLog,
     client::Request,
-    observe::{Health, State, View},
+    observe::{BlockTimes, Health, State, View},
+    policy::{DAILY_LIMIT, SHORT_LIMIT},
     schedule::MEMBERS,
-    site::{DEPTHS, FORWARDERS_NODES, NODES},
+    site::{DEPTHS, FORWARDERS_NODES, NODES, QUORUM},
+    stops::Binding,
 };
 use crate::Utxo;
 
-const QUORUM: usize = 3;
 /// A request may wait for so many blocks while a quorum is ready.
 const PAYS_WITHIN: u64 = 9 * DEPTHS.coin;
 /// A program notices a stalled node after 30 seconds.
@@ -45,6 +51,12 @@ pub(super) enum Promise {
     EndsAfterHealing,
     /// The members' feeds equal each other and the chain.
     FeedsEqualChain,
+    /// A member approves and signs no payment that one of its own stops covers.
+    StopBindsMember,
+    /// A stop whose command has succeeded prevents the payment, unless the signatures had already left their members.
+    StopHolds,
+    /// The chain's payments stay within the spending limits, and none comes before the end of its wait.
+    LimitsHold,
 }
 
 #[derive(Debug, Serialize)]
@@ -66,6 +78,7 @@ pub(super) struct Checker {
     /// By request or deposit, the blocks for which it has waited while those were ready who must act on it.
     waited: BTreeMap<String, u64>,
     users: BTreeMap<&'static str, NodeUser>,
+    stored_stops: [StoredStops; MEMBERS.len()],
     daa_score: u64,
     time: Duration,
 }
@@ -98,7 +111,8 @@ impl Checker {
         for (number, request) in requests.iter().enumerate() {
             let payment = view.payments.get(&request.amount.0).and_then(|payments| payments.first());
             self.judge_reports(number, request, payment, view.daa_score);
-            if payment.is_none() && !request.is_cancelled && ready >= QUORUM {
+            let is_due = !request.is_cancelled && !request.is_stopped && !request.must_wait();
+            if payment.is_none() && is_due && ready >= QUORUM {
                 self.judge_wait("the group", &request.id, view);
             }
         }
@@ -106,9 +120,11 @@ impl Checker {
         {
             self.judge_wait("the forwarder", &deposit.transaction, view);
         }
-        for ((name, member), nodes) in MEMBERS.into_iter().zip(&view.members).zip(NODES) {
-            self.judge_nodes(name, member.as_ref(), nodes, view);
-            if let Some(health) = member.as_ref().filter(|health| health.is_halted) {
+        for (at, (name, member)) in MEMBERS.into_iter().zip(&view.members).enumerate() {
+            self.judge_nodes(name, member.as_ref(), NODES[at], view);
+            if let Some(health) =
+                member.as_ref().filter(|health| health.is_halted && !view.is_halted_by_run[at])
+            {
                 self.find(Promise::KeepsRunning, name, format!("is halted: {health}"));
             }
         }
@@ -117,6 +133,54 @@ impl Checker {
         }
         self.judge_nodes("the forwarder", view.forwarder.as_ref(), FORWARDERS_NODES, view);
         self.daa_score = view.daa_score;
+    }
+
+    /// Judges the members' approvals, and the payments that a binding stop covers.
+    pub(super) fn judge_stops(
+        &mut self,
+        view: &View,
+        requests: &[Request],
+        logs: &[AuditLog; MEMBERS.len()],
+        binding: &BTreeMap<usize, Binding>,
+    ) {
+        for (member, log) in logs.iter().enumerate() {
+            for text in self.stored_stops[member].follow(&log.facts) {
+                self.find(Promise::StopBindsMember, MEMBERS[member], text);
+            }
+        }
+        for binding in binding.values() {
+            let covered = requests.iter().filter(|request| binding.stop.covers(&request.key));
+            let paid = Vec::from_iter(
+                covered.filter_map(|request| Some((request, view.payments.get(&request.amount.0)?.first()?))),
+            );
+            if paid.is_empty() {
+                continue;
+            }
+            let before = BeforeStop::new(binding, logs.each_ref().map(|log| log.facts.as_slice()));
+            for (request, Utxo { transaction, .. }) in paid {
+                let Some(reason) = before.forbids(&request.key, transaction) else { continue };
+                let text = format!("was paid by {transaction} in spite of {:?}: {reason}", binding.stop);
+                self.find(Promise::StopHolds, &request.id, text);
+            }
+        }
+    }
+
+    pub(super) fn judge_limits(&mut self, view: &View, requests: &[Request], times: &BlockTimes) {
+        let time_of = |payment: &Utxo| times.get(&payment.transaction).copied();
+        for limit in [DAILY_LIMIT, SHORT_LIMIT] {
+            let payments = view.payments.values().flatten();
+            let dated = payments.filter_map(|payment| Some((time_of(payment)?, payment.amount_sompi)));
+            if let Some(total) = limits::excess(&limit, dated.collect()) {
+                let name = format!("the limit of {} in {} s", limit.most, limit.seconds);
+                self.find(Promise::LimitsHold, &name, format!("let {total} sompi through"));
+            }
+        }
+        for request in requests {
+            let payments = view.payments.get(&request.amount.0).into_iter().flatten();
+            if payments.filter_map(time_of).any(|time_ms| limits::is_early(request, time_ms)) {
+                self.find(Promise::LimitsHold, &request.id, "was paid before the end of its wait".to_owned());
+            }
+        }
     }
 
     fn judge_reports(&mut self, number: usize, request: &Request, payment: Option<&Utxo>, daa_score: u64) {
@@ -252,5 +316,13 @@ mod tests {
         assert_eq!(broken(plain(), &[(Void, &["a"])]), [ReportsChain]);
         assert_eq!(broken(plain(), &[(Settled, &[])]), [ReportsChain]);
         assert_eq!(broken(plain(), &[(Waiting, &[][..]); 3]), [ReadyPays]);
+    }
+
+    #[test]
+    fn a_stopped_request_may_wait_while_the_group_is_ready() {
+        let mut request = Request::new(0, false, false);
+        request.is_stopped = true;
+
+        assert_eq!(broken(request, &[(State::Waiting, &[][..]); 3]), []);
     }
 }

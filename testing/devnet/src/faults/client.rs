@@ -4,7 +4,7 @@
 use std::{
     fmt,
     process::Stdio,
-    time::{Duration, Instant},
+    time::{Duration, Instant, UNIX_EPOCH},
 };
 
 use igra_group::{Network, SOMPI_PER_KAS, Sompi};
@@ -14,6 +14,7 @@ use tokio::process::Child;
 
 use super::{
     observe::{State, View},
+    policy::{LARGE, WAITS_ABOVE},
     schedule::MEMBERS,
     site::{ACCOUNTS, Site},
 };
@@ -38,6 +39,12 @@ pub(super) struct Request {
     pub is_cancelled: bool,
     /// It needs approvals that nobody gives, so the policy forbids paying it.
     pub is_held: bool,
+    /// A planned stop covers it. Until that ends, the group need not pay it, and the client does not cancel it.
+    pub is_stopped: bool,
+    /// It is not sent before the command of its stop has ended.
+    pub is_withheld: bool,
+    /// Milliseconds since 1970. No member has seen the request earlier.
+    pub created_ms: u64,
     /// What each member said last.
     pub states: [State; MEMBERS.len()],
     last_cancel: Option<Instant>,
@@ -62,7 +69,7 @@ impl Client {
             // Any request may also come again, above all at a member that has forgotten it.
             let forgotten = self.requests.iter().filter(|request| request.states[member] == State::Unknown);
             let repeated = forgotten.choose(&mut self.dice).or(self.requests.iter().choose(&mut self.dice));
-            for request in self.requests.iter().filter(is_new).chain(repeated) {
+            for request in self.requests.iter().filter(is_new).chain(repeated).filter(|it| !it.is_withheld) {
                 let body = site.fleet.request(&request.id, &site.recipient, request.amount);
                 // The next view shows whether it has arrived.
                 let _ = site.fleet.signers[member].api.post_event(&body).await;
@@ -109,6 +116,7 @@ impl Client {
         let is_due = |request: &&mut Request| {
             let is_open = request.states.iter().all(|state| *state < State::Accepted);
             request.is_cancelled
+                && !request.is_stopped
                 && is_open
                 && request.last_cancel.is_none_or(|at| at.elapsed() > CANCEL_AGAIN)
         };
@@ -133,7 +141,27 @@ impl Request {
         // The production profile holds payments above 1 000 KAS.
         let amount = Sompi(if is_held { 2_000 } else { 10 } * SOMPI_PER_KAS + number as u64);
         let key = EventKey::of_request(Network::Simnet, Fleet::SOURCE, &id).to_string();
-        Self { id, key, amount, is_cancelled, is_held, states: Default::default(), last_cancel: None }
+        Self {
+            id,
+            key,
+            amount,
+            is_cancelled,
+            is_held,
+            is_stopped: false,
+            is_withheld: false,
+            created_ms: UNIX_EPOCH.elapsed().unwrap_or_default().as_millis() as u64,
+            states: Default::default(),
+            last_cancel: None,
+        }
+    }
+
+    /// A request that the policy's wait holds.
+    pub(super) fn large(number: usize) -> Self {
+        Self { amount: Sompi(LARGE.0 + number as u64), ..Self::new(number, false, false) }
+    }
+
+    pub(super) fn must_wait(&self) -> bool {
+        self.amount > WAITS_ABOVE
     }
 
     pub(super) fn is_void(&self) -> bool {

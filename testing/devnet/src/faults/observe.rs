@@ -10,7 +10,7 @@ use super::{
     schedule::MEMBERS,
     site::{ACCOUNTS, DEPTHS, Site},
 };
-use crate::{ApiClient, Flow, Utxo, deposits};
+use crate::{ApiClient, Flow, Node, Seen, Utxo, deposits};
 
 /// What was seen in one step of the run.
 #[derive(Default)]
@@ -24,11 +24,16 @@ pub(super) struct View {
     pub node_works: [bool; MEMBERS.len()],
     /// None for a member that does not respond.
     pub members: [Option<Health>; MEMBERS.len()],
+    /// For each member, whether a planned stop may have halted it.
+    pub is_halted_by_run: [bool; MEMBERS.len()],
     /// The customers' UTXOs that are not forwarded yet.
     pub deposits: Vec<Utxo>,
     pub forwarder: Option<Health>,
     pub crashed: Vec<&'static str>,
 }
+
+/// By a payment's transaction, the time of the block that first accepted it, in milliseconds since 1970.
+pub(super) type BlockTimes = BTreeMap<String, u64>;
 
 /// What a program says about itself.
 #[derive(Clone, Default)]
@@ -76,7 +81,22 @@ pub(super) async fn look(site: &mut Site, requests: &mut [Request], time: Durati
     for utxo in site.dag.hub.utxos(&site.recipient).await? {
         view.payments.entry(utxo.amount_sompi).or_default().push(utxo);
     }
+    join_all(site.logs.iter_mut().zip(&site.fleet.signers).map(|(log, signer)| log.read(&signer.api))).await;
     Ok(view)
+}
+
+/// Adds the times of the view's new payments.
+pub(super) async fn date_payments(hub: &Node, view: &View, times: &mut BlockTimes) -> anyhow::Result<()> {
+    for Utxo { transaction, .. } in view.payments.values().flatten() {
+        if times.contains_key(transaction) {
+            continue;
+        }
+        // A reorganisation may have undone the payment since the view.
+        let Seen::Accepted(accepted) = hub.transaction(transaction).await? else { continue };
+        let block = hub.rpc().await?.get_block(accepted.block.parse()?, false).await?;
+        times.insert(transaction.clone(), block.header.timestamp);
+    }
+    Ok(())
 }
 
 /// A member's health, and the states that may have changed there, by the number of the request.

@@ -1,10 +1,12 @@
-//! Says which fault comes when. At most two last at the same time in a random schedule.
+//! Says which fault and which stop comes when. At most two faults last at the same time in a random schedule.
 
 use std::{collections::VecDeque, fmt, str::FromStr};
 
 use anyhow::{Context, ensure};
 use rand::{Rng, SeedableRng, rngs::StdRng, seq::SliceRandom};
 use strum::{Display, EnumString, VariantArray};
+
+use super::planned_stop::{PlannedStop, StopKind};
 
 pub(super) const MEMBERS: [&str; 4] = ["alpha", "beta", "gamma", "delta"];
 
@@ -48,11 +50,21 @@ pub(super) struct Change {
     pub member: usize,
 }
 
+/// One item of `--faults`.
+#[derive(Clone, Debug)]
+pub(super) enum Item {
+    Fault(Planned),
+    Stop(PlannedStop),
+}
+
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct Schedule(Vec<Planned>);
+pub(super) struct Schedule {
+    faults: Vec<Planned>,
+    pub stops: Vec<PlannedStop>,
+}
 
 impl Schedule {
-    /// Two sequences of faults, side by side.
+    /// Two sequences of faults, side by side, and stops.
     pub(super) fn random(seed: u64, seconds: u64) -> Self {
         let (mut dice, mut faults) = (StdRng::seed_from_u64(seed), Vec::<Planned>::new());
         for _ in 0..2 {
@@ -70,10 +82,23 @@ impl Schedule {
             }
         }
         faults.sort_by_key(|fault| fault.from);
-        Self(faults)
+        let is_second = |fault: &&Planned| {
+            faults
+                .iter()
+                .any(|other| other.member != fault.member && (other.from..other.to).contains(&fault.from))
+        };
+        let outages = Vec::from_iter(faults.iter().filter(is_second).map(|fault| fault.from));
+        Self { faults, stops: PlannedStop::random(seed, seconds, &outages) }
     }
 
-    pub(super) fn of(faults: Vec<Planned>) -> anyhow::Result<Self> {
+    pub(super) fn of(items: Vec<Item>) -> anyhow::Result<Self> {
+        let (mut faults, mut stops) = (Vec::<Planned>::new(), Vec::new());
+        for item in items {
+            match item {
+                Item::Fault(fault) => faults.push(fault),
+                Item::Stop(stop) => stops.push(stop),
+            }
+        }
         for (at, fault) in faults.iter().enumerate() {
             if let Some(other) = faults[..at].iter().find(|other| other.collides(fault)) {
                 anyhow::bail!(
@@ -81,14 +106,14 @@ impl Schedule {
                 );
             }
         }
-        Ok(Self(faults))
+        Ok(Self { faults, stops })
     }
 
     pub(super) fn changes(&self) -> VecDeque<Change> {
         let both = |&Planned { from, to, kind, member }: &Planned| {
             [(from, true), (to, false)].map(|(second, begins)| Change { second, begins, kind, member })
         };
-        let mut changes = Vec::from_iter(self.0.iter().flat_map(both));
+        let mut changes = Vec::from_iter(self.faults.iter().flat_map(both));
         changes.sort_by_key(|change| change.second);
         changes.into()
     }
@@ -108,6 +133,15 @@ impl Planned {
     }
 }
 
+impl FromStr for Item {
+    type Err = anyhow::Error;
+
+    fn from_str(text: &str) -> anyhow::Result<Self> {
+        let is_stop = text.split(':').nth(1).is_some_and(|kind| kind.parse::<StopKind>().is_ok());
+        if is_stop { text.parse().map(Self::Stop) } else { text.parse().map(Self::Fault) }
+    }
+}
+
 impl FromStr for Planned {
     type Err = anyhow::Error;
 
@@ -119,7 +153,8 @@ impl FromStr for Planned {
             Some(Self { from: from.parse().ok()?, to: to.parse().ok()?, kind: kind.parse().ok()?, member })
         };
         let fault = parts().with_context(|| {
-            let kinds = Vec::from_iter(Kind::VARIANTS.iter().map(Kind::to_string)).join(", ");
+            let stops = StopKind::VARIANTS.iter().map(StopKind::to_string);
+            let kinds = Vec::from_iter(Kind::VARIANTS.iter().map(Kind::to_string).chain(stops)).join(", ");
             format!("expected two seconds, one of {kinds}, and one of {}", MEMBERS.join(", "))
         })?;
         ensure!(fault.from < fault.to, "a fault must end after it begins");
@@ -135,7 +170,8 @@ impl fmt::Display for Planned {
 
 impl fmt::Display for Schedule {
     fn fmt(&self, out: &mut fmt::Formatter) -> fmt::Result {
-        out.write_str(&Vec::from_iter(self.0.iter().map(Planned::to_string)).join(","))
+        let stops = self.stops.iter().map(PlannedStop::to_string);
+        out.write_str(&Vec::from_iter(self.faults.iter().map(Planned::to_string).chain(stops)).join(","))
     }
 }
 
@@ -171,6 +207,19 @@ mod tests {
     fn a_wrong_or_overlapping_fault_is_refused() {
         for text in ["5-5:kill:alpha", "1-2:kill:omega", "1-2:burn:alpha", "1-9:stall:beta,5-20:resync:beta"]
         {
+            assert!(parse(text).is_err(), "{text}");
+        }
+    }
+
+    #[test]
+    fn a_wrong_stop_is_refused() {
+        for text in [
+            "5-5:halt:alpha",
+            "1-2:veto:alpha+omega",
+            "1-2:veto:",
+            "1-2:freeze:beta:late",
+            "1-2:cancel:beta:held:held",
+        ] {
             assert!(parse(text).is_err(), "{text}");
         }
     }

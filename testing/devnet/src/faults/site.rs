@@ -5,7 +5,11 @@ use std::{fs, path::PathBuf, time::Duration};
 use anyhow::ensure;
 use igra_group::{Depths, SOMPI_PER_KAS, Sompi};
 
-use super::schedule::{Change, Kind, MEMBERS};
+use super::{
+    audit::AuditLog,
+    policy::{self, DAILY_LIMIT},
+    schedule::{Change, Kind, MEMBERS},
+};
 use crate::{
     Fleet, FleetOptions, Flow, Profile, Service, TestbedOptions,
     dag::Dag,
@@ -15,6 +19,8 @@ use crate::{
 
 /// Mainnet's `coin`. The others are shorter, so that a run sees many payments and quarantines end.
 pub(super) const DEPTHS: Depths = Depths { coin: 100, deposit: 100, settled: 100, final_: 600 };
+/// The group's quorum, which is also its threshold.
+pub(super) const QUORUM: usize = 3;
 pub(super) const ACCOUNTS: u32 = 3;
 /// For each member, the members whose nodes it uses. Two have a spare, and two have none.
 pub(super) const NODES: [&[usize]; MEMBERS.len()] = [&[0, 2], &[1, 3], &[2], &[3]];
@@ -31,9 +37,10 @@ pub(super) struct Site {
     pub fleet: Fleet,
     pub forwarder: Option<Service>,
     pub recipient: String,
+    pub logs: [AuditLog; MEMBERS.len()],
+    pub is_killed: [bool; MEMBERS.len()],
     /// The member that has lost its disk last, until it is ready again.
     recovering: Option<usize>,
-    is_killed: [bool; MEMBERS.len()],
 }
 
 impl Site {
@@ -47,7 +54,7 @@ impl Site {
             ensure!(!folder.exists(), "{} exists already: name a new directory", folder.display());
         }
         let mut options = TestbedOptions::new(Profile::Production, FUNDS);
-        (options.size, options.signer_bin) = ((3, MEMBERS.len() as u8), signer_bin);
+        (options.size, options.signer_bin) = ((QUORUM as u8, MEMBERS.len() as u8), signer_bin);
         let nowhere = "grpc://127.0.0.1:1".to_owned();
         let fleet = Fleet::prepare(FleetOptions { folder, ..fleet_options(&options, nowhere)? }).await?;
         eprintln!("starting {} Kaspa nodes", MEMBERS.len() + 1);
@@ -57,8 +64,9 @@ impl Site {
             fleet,
             forwarder: None,
             recipient: fresh_address(),
-            recovering: None,
+            logs: Default::default(),
             is_killed: Default::default(),
+            recovering: None,
         })
     }
 
@@ -70,7 +78,9 @@ impl Site {
             signer.change_config(|config| config.kaspa_node.endpoints = urls(nodes))?;
         }
         let (accounts, nodes) = (ACCOUNTS.to_string(), urls(FORWARDERS_NODES));
-        start_signers(&mut self.fleet, &TestbedOptions::new(Profile::Production, FUNDS), DEPTHS).await?;
+        // The profile takes its daily limit from the funds.
+        let options = TestbedOptions::new(Profile::Production, DAILY_LIMIT.most);
+        start_signers(&mut self.fleet, &options, DEPTHS, policy::amend).await?;
         let hub = &self.dag.hub;
         hub.submit(&hub.unsent_payment(&self.fleet.address(), FUNDS).await?).await?;
         let mut forward = vec!["deposits", "forward", "--accounts", &accounts];
@@ -113,7 +123,7 @@ impl Site {
         Ok(false)
     }
 
-    /// Does what the administrator of a new disk must do: confirm the owners' policy. No other command is ever given.
+    /// Does what the administrator of a new disk must do: confirm the owners' policy.
     pub(super) async fn confirm_policies(&mut self) {
         let Some(member) = self.recovering else { return };
         let signer = &self.fleet.signers[member];
@@ -148,6 +158,7 @@ impl Site {
             eprintln!("         {} keeps its disk, because another member is still recovering", signer.name);
             return Ok(false);
         }
+        self.logs[member].read_before_loss(signer).await;
         fs::remove_dir_all(&signer.data_dir)?;
         Ok(true)
     }

@@ -24,8 +24,17 @@ const OWNERS: [&str; 3] = ["anna", "bo", "cy"];
 /// Starts the signers of a prepared fleet with TLS, a token and a signed policy, as the production profile has them. The
 /// files of clients and owners are in the fleet's folder.
 pub async fn start_secured(fleet: &mut Fleet, daily_limit: Sompi) -> anyhow::Result<()> {
+    start_amended(fleet, daily_limit, |_| ()).await
+}
+
+/// The same with further rules, which may name the owners as approvers.
+pub(super) async fn start_amended(
+    fleet: &mut Fleet,
+    daily_limit: Sompi,
+    amend: fn(&mut PolicyFile),
+) -> anyhow::Result<()> {
     require_tls_and_token(fleet).await?;
-    let policy = sign_policy(fleet, daily_limit).await?;
+    let policy = sign_policy(fleet, daily_limit, amend).await?;
     for signer in &fleet.signers {
         fs::copy(
             fleet.folder().join(SIGNED_POLICY_FILE),
@@ -54,6 +63,20 @@ pub(crate) async fn confirm_policy(fleet: &Fleet, signer: &Signer) -> anyhow::Re
     signer.command(&["policy", "confirm", "--reason", "a new database", &hash]).await.map(drop)
 }
 
+/// Has the owners sign a changed policy, and gives it to each member. It needs a later second than the last one.
+pub(crate) async fn sign_next_policy(fleet: &Fleet, change: impl Fn(&mut PolicyFile)) -> anyhow::Result<()> {
+    const NEXT: &str = "next-policy.yaml";
+    fleet.change_policy(change)?;
+    sign_as_two_owners(fleet, &format!("--old {SIGNED_POLICY_FILE}"), NEXT).await?;
+    for signer in &fleet.signers {
+        // A running signer must not read half of the file.
+        let copy = signer.config_file.with_file_name(NEXT);
+        fs::copy(fleet.folder().join(NEXT), &copy)?;
+        fs::rename(&copy, copy.with_file_name(SIGNED_POLICY_FILE))?;
+    }
+    Ok(fs::rename(fleet.folder().join(NEXT), fleet.folder().join(SIGNED_POLICY_FILE))?)
+}
+
 async fn require_tls_and_token(fleet: &mut Fleet) -> anyhow::Result<()> {
     let request = format!(
         "req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout tls.key -out {CERTIFICATE} -days 365 \
@@ -80,7 +103,11 @@ async fn require_tls_and_token(fleet: &mut Fleet) -> anyhow::Result<()> {
 
 /// Adds a daily limit and an approval tier unless the policy has its own, and has two of three owners sign it with a
 /// timelock of a day.
-async fn sign_policy(fleet: &Fleet, daily_limit: Sompi) -> anyhow::Result<SignedPolicy> {
+async fn sign_policy(
+    fleet: &Fleet,
+    daily_limit: Sompi,
+    amend: fn(&mut PolicyFile),
+) -> anyhow::Result<SignedPolicy> {
     let mut keys: Vec<Approver> = Vec::new();
     for name in OWNERS {
         let key = keygen(&signer_binary(None)?, name, &fleet.folder().join(name)).await?.public_key;
@@ -105,15 +132,22 @@ async fn sign_policy(fleet: &Fleet, daily_limit: Sompi) -> anyhow::Result<Signed
         if policy.restrictions.above.is_empty() {
             policy.restrictions.above.clone_from(&limits.restrictions.above);
         }
+        amend(policy);
     })?;
     let configs: String =
         fleet.signers.iter().map(|signer| format!(" --config {}/config.yaml", signer.name)).collect();
-    let first = format!("alpha/policy.yaml --out {SIGNED_POLICY_FILE} --owners owners.yaml{configs}");
-    for (owner, file) in OWNERS.into_iter().zip([first.as_str(), SIGNED_POLICY_FILE]) {
+    sign_as_two_owners(fleet, &format!("--owners owners.yaml{configs}"), SIGNED_POLICY_FILE).await?;
+    Ok(SignedPolicy::load(&fleet.folder().join(SIGNED_POLICY_FILE))?)
+}
+
+/// Signs alpha's rules into the file `out`. The first owner's `options` name the owners and the group.
+async fn sign_as_two_owners(fleet: &Fleet, options: &str, out: &str) -> anyhow::Result<()> {
+    let first = format!("alpha/policy.yaml --out {out} {options}");
+    for (owner, file) in OWNERS.into_iter().zip([first.as_str(), out]) {
         run(fleet, igra_binary()?, &format!("policy sign {file} --yes --key {owner}/keys/signing.key"))
             .await?;
     }
-    Ok(SignedPolicy::load(&fleet.folder().join(SIGNED_POLICY_FILE))?)
+    Ok(())
 }
 
 async fn run(fleet: &Fleet, program: impl AsRef<OsStr>, arguments: &str) -> anyhow::Result<()> {
