@@ -11,6 +11,7 @@ pub(crate) mod page;
 mod routes;
 pub(crate) mod server;
 pub mod socket;
+mod stops;
 #[cfg(test)]
 pub(crate) mod tests;
 

@@ -6,7 +6,8 @@
 //!
 //! Beside the books is a copy of the [`recent`] blocks, from which clients learn of transactions that are not final.
 //!
-//! No payment depends on the books. Relays read from them which messages a member has taken, and the API who may cancel.
+//! No payment depends on the books. Relays read from them which messages a member has taken, and the API who may cancel
+//! a request and who has stopped one.
 
 mod balances;
 mod clock;
@@ -24,6 +25,7 @@ mod requests;
 mod reserves;
 mod rows;
 mod state;
+mod stops;
 #[cfg(test)]
 pub(crate) mod tests;
 
@@ -45,6 +47,7 @@ use reserves::Reserves;
 pub(crate) use rows::{Moment, Place, Sighting, Via};
 pub(crate) use state::Gap;
 use state::State;
+pub(crate) use stops::Objections;
 
 use crate::store::{Store, StoreError};
 
@@ -137,6 +140,11 @@ impl Books {
 
     fn value<T: borsh::BorshDeserialize>(&self, key: &[u8]) -> Result<Option<T>, BooksError> {
         self.store.book_value(key)?.map(|value| rows::decode(&value)).transpose()
+    }
+
+    /// A corrupt row counts as missing, because an index must not hold up the keeper.
+    fn readable<T: borsh::BorshDeserialize>(&self, key: &[u8]) -> Result<Option<T>, BooksError> {
+        Ok(self.store.book_value(key)?.and_then(|value| rows::decode(&value).ok()))
     }
 
     fn transaction(&self, id: &TransactionId) -> Result<Option<StoredTransaction>, BooksError> {

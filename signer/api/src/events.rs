@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     group::Identity,
+    request_stops::RequestStop,
     reserve::Refill,
     values::{Amount, Open, is_default},
 };
@@ -95,6 +96,13 @@ pub struct EventAnswer {
     /// check it before a refund.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub known: Option<bool>,
+    /// True if this member has rejected a request with this id on arrival. Its audit log records the first 100 rejections
+    /// of each source per day. Absent while the payment is under way, once it is paid, and if `stops` is null.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rejected: Option<bool>,
+    /// Who has cancelled or vetoed the request, and why. Another member may know more. Empty once the request is paid.
+    /// Null if this member cannot tell now, for example while it indexes its audit log.
+    pub stops: Option<Vec<RequestStop>>,
     /// The source of the request. Null if this member does not know it.
     pub source: Option<SourceName>,
     /// The id that the client gave the request. Null for a bridge message, or if this member never received the request.
@@ -243,6 +251,8 @@ impl EventAnswer {
             state: view.state,
             is_final: Some(is_final(view.state)),
             known: None,
+            rejected: None,
+            stops: None,
             source: view.source,
             id: view.id,
             amount_sompi: view.amount.map(Amount),
@@ -282,6 +292,15 @@ impl EventAnswer {
         let is_paid = self.kind.as_ref().is_some_and(|kind| *kind == ProposalKind::Pay);
         let has_request = self.source.is_some() || self.amount_sompi.is_some() || self.payload_hash.is_some();
         self.known.unwrap_or(is_paid || has_request)
+    }
+
+    /// The value of `stops`, together with the stop in `denial`, which is the only one that an older member shows.
+    pub fn all_stops(&self) -> Vec<RequestStop> {
+        let mut stops = self.stops.clone().unwrap_or_default();
+        let denied = self.denial.as_ref().and_then(|it| RequestStop::of_denial(&it.code, &it.actual));
+        let denied = denied.filter(|it| !stops.contains(it));
+        stops.extend(denied);
+        stops
     }
 
     /// Adds the explanation.
@@ -335,6 +354,8 @@ fn is_final(state: SessionState) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use serde_json::{Value, from_value, json};
+
     use super::*;
 
     #[test]
@@ -349,5 +370,28 @@ mod tests {
         assert_eq!(shown(DenialCode::DestinationNotAllowed, Some("kaspasim:qq")), "kaspasim:qq");
         assert_eq!(shown(DenialCode::DestinationNotAllowed, None), "20ab");
         assert_eq!(shown(DenialCode::VolumeExceeded, Some("kaspasim:qq")), "20ab");
+    }
+
+    #[test]
+    fn an_older_member_shows_the_stop_of_an_open_request_in_its_denial() {
+        assert_eq!(shown("cancelled", "by anna: see: 7", Value::Null), [r#"cancelled by anna ("see: 7")"#]);
+        assert_eq!(shown("cancelled", "by mistake", Value::Null), [r#"cancelled ("mistake")"#]);
+        assert_eq!(shown("refused_by_guardian", "cy: forged", Value::Null), [r#"vetoed by cy ("forged")"#]);
+        assert!(shown("frozen", "cy: theft", Value::Null).is_empty());
+    }
+
+    #[test]
+    fn a_stop_counts_once_and_also_if_its_kind_is_of_a_later_version() {
+        let stops = json!([{"kind": "veto", "by": "cy", "reason": "forged"}, {"kind": "new", "reason": "x"}]);
+
+        let shown = shown("refused_by_guardian", "cy: forged", stops);
+
+        assert_eq!(shown, [r#"vetoed by cy ("forged")"#, r#"stopped ("x")"#]);
+    }
+
+    fn shown(code: &str, actual: &str, stops: Value) -> Vec<String> {
+        let denial = json!({"code": code, "rule": "", "actual": actual, "allowed": ""});
+        let event = json!({"event": "11".repeat(32), "state": "held", "denial": denial, "stops": stops});
+        from_value::<EventAnswer>(event).unwrap().all_stops().iter().map(ToString::to_string).collect()
     }
 }

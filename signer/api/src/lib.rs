@@ -29,6 +29,7 @@ mod member;
 mod openapi;
 mod provisional;
 pub mod refusal;
+mod request_stops;
 mod reserve;
 pub mod routes;
 pub mod rpc;
@@ -59,6 +60,7 @@ pub use provisional::{
     AccountDeposit, AccountDeposits, DepositsQuery, ProvisionalItem, ProvisionalPage, ProvisionalQuery,
 };
 pub use refusal::{ErrorCode, Refusal};
+pub use request_stops::{RequestStop, StopKind};
 pub use reserve::{Refill, RefillState, ReserveFunds, ReserveStatus};
 pub use rulings::{RulingReceipt, Stops};
 pub use values::{Amount, Open, Verbatim};

@@ -24,6 +24,7 @@ pub const DETAILS: &[(&str, &[&str], &str)] = &[
     ("known", &["boolean", "null"], "Whether the member knows the payment request that was to be cancelled"),
     ("mayHaveMissed", &["boolean"], "Whether the member may have missed payments of the group"),
     ("member", &["string"], "The member that received a request meant for another member"),
+    ("rejected", &["boolean"], "Whether the member has rejected a request with this event key on arrival"),
     (
         "retryAfterSeconds",
         &["integer"],

@@ -86,11 +86,6 @@ impl Books {
     fn indexed(&self) -> Result<u64, BooksError> {
         Ok(self.readable(rows::INDEXED)?.unwrap_or(0))
     }
-
-    /// A corrupt row counts as missing, because the index must not hold up the keeper.
-    fn readable<T: borsh::BorshDeserialize>(&self, key: &[u8]) -> Result<Option<T>, BooksError> {
-        Ok(self.store.book_value(key)?.and_then(|value| rows::decode(&value).ok()))
-    }
 }
 
 #[cfg(test)]

@@ -83,7 +83,7 @@ impl Keeper {
         }
         self.write(draft)?;
         self.queued_from = self.queued_from.max(left.unwrap_or(Place::after(through)));
-        let is_indexing = self.books.index_deposits()?;
+        let is_indexing = self.books.index_deposits()? | self.books.index_stops()?;
         Ok(is_indexing || left.is_some() || through < progress.through)
     }
 

@@ -28,6 +28,8 @@ pub(super) const SPAN: &[u8] = b"=recent";
 pub(super) const RESERVES: &[u8] = b"=reserves";
 /// The [`super::State`].
 pub(super) const STATE: &[u8] = b"=state";
+/// The position of [`super::stops`] in the log, and the vetoes that are lifted there.
+pub(super) const STOPS_INDEXED: &[u8] = b"=stops";
 /// The [`Moment`] up to which the node showed nothing, when it last began anew.
 pub(super) const UNREAD: &[u8] = b"=unread";
 /// By the script of a deposit address and the number of the log's entry: the id of a forward.
@@ -54,6 +56,8 @@ pub(super) const TICK: u8 = b'k';
 const TAKEN: u8 = b't';
 /// By transaction: the [`Via`] of a deposit.
 const VIA: u8 = b'v';
+/// By event and slot: the number of the log's entry with a cancel, a veto or a rejection. See [`super::stops`].
+const OBJECTION: u8 = b'x';
 
 /// A transaction's place in the books. It is the same at every member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -175,6 +179,10 @@ pub(super) fn deposits_to(address: &Script) -> Vec<u8> {
 
 pub(super) fn deposits_by(transaction: &TransactionId) -> Vec<u8> {
     [&[ORIGIN], transaction.as_bytes().as_slice()].concat()
+}
+
+pub(super) fn objections_to(event: &EventKey) -> Vec<u8> {
+    [&[OBJECTION], event.as_bytes().as_slice()].concat()
 }
 
 pub(super) fn queued(place: Place, time: u64) -> BookChange {

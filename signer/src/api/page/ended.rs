@@ -2,11 +2,11 @@
 //!
 //! The ledger has them across restarts. The core adds those that the ledger has not indexed, such as the very latest.
 
-use std::cmp::Reverse;
+use std::{cmp::Reverse, collections::BTreeMap};
 
-use igra_api::{FeedItem, FeedItemKind};
+use igra_api::{FeedItem, FeedItemKind, RequestStop};
 use igra_core::{Overview, SessionState, SessionView, UnixSeconds};
-use igra_tx::TransactionId;
+use igra_tx::{EventKey, TransactionId};
 use maud::{Markup, html};
 
 use super::{
@@ -14,11 +14,13 @@ use super::{
     payments::{MAX_OVER, Named},
     words,
 };
-use crate::api::{Api, books::with_requests};
+use crate::api::{Api, books::with_requests, stops::objections};
 
 pub(super) struct Ended {
     of_ledger: Vec<FeedItem>,
     of_core: Vec<(UnixSeconds, SessionView)>,
+    /// Of the void requests.
+    stops: BTreeMap<EventKey, Vec<RequestStop>>,
 }
 
 struct Row<'a> {
@@ -34,7 +36,11 @@ impl Ended {
             overview.ended.iter().take(MAX_OVER).cloned().unzip();
         let views = with_requests(api, views).await;
         let of_ledger = from_books(api, |books| books.last_ended(MAX_OVER)).await.unwrap_or_default();
-        Self { of_ledger, of_core: times.into_iter().zip(views).collect() }
+        let of_core = times.into_iter().zip(views).collect();
+        let ended = Self { of_ledger, of_core, stops: BTreeMap::new() };
+        let void = Vec::from_iter(ended.rows().iter().filter(|row| row.is_void).map(|row| row.named.event));
+        let found = objections(api, void.clone()).await.unwrap_or_default();
+        Self { stops: void.into_iter().zip(found).map(|(event, it)| (event, it.stops)).collect(), ..ended }
     }
 
     /// Empty if there are none.
@@ -42,8 +48,8 @@ impl Ended {
         let (voided, paid): (Vec<_>, Vec<_>) =
             self.rows().into_iter().take(MAX_OVER).partition(|row| row.is_void);
         html! {
-            (list("ended", "Recently paid", &paid, now))
-            (list("voided", "Recently voided", &voided, now))
+            (list("ended", "Recently paid", &paid, &self.stops, now))
+            (list("voided", "Recently voided", &voided, &self.stops, now))
         }
     }
 
@@ -78,7 +84,13 @@ impl<'a> Row<'a> {
     }
 }
 
-fn list(id: &str, heading: &str, rows: &[Row<'_>], now: UnixSeconds) -> Markup {
+fn list(
+    id: &str,
+    heading: &str,
+    rows: &[Row<'_>],
+    stops: &BTreeMap<EventKey, Vec<RequestStop>>,
+    now: UnixSeconds,
+) -> Markup {
     html! {
         @if !rows.is_empty() {
             section aria-labelledby=(id) {
@@ -91,6 +103,7 @@ fn list(id: &str, heading: &str, rows: &[Row<'_>], now: UnixSeconds) -> Markup {
                                 (row.named.cell())
                                 td {
                                     @if row.is_void { p { "Void: can never be paid" } }
+                                    @if let Some(stops) = stops.get(&row.named.event) { (words::stops(stops)) }
                                     @if let Some(transaction) = row.transaction { (words::id(&transaction.to_string())) }
                                     small { "final " (words::relative(row.at, now)) }
                                 }

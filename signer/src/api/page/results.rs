@@ -113,12 +113,13 @@ fn about(Located { stored, via, is_from_reserve, time }: &Located) -> Markup {
     }
 }
 
-fn row(Match { view, explanation, accepted }: &Match, now: UnixSeconds) -> Markup {
+fn row(Match { view, explanation, stops, accepted }: &Match, now: UnixSeconds) -> Markup {
     html! {
         tr {
             (Named::of(view).cell())
             td {
                 p { strong { (state(view.state)) } }
+                (words::stops(stops))
                 p { (words::prose(&explanation.text)) }
                 @if let Some(time) = accepted { small { "accepted at " (words::exact(*time)) } }
                 @if let Some(seen) = view.first_seen { small { "requested " (words::relative(seen, now)) } }

@@ -4,13 +4,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use futures::future::try_join_all;
+use igra_api::RequestStop;
 use igra_core::{Explanation, Overview, RefusedEvent, SessionView, SourceName, UnixSeconds};
 use igra_group::Network;
 use igra_tx::{EventKey, Script, TransactionId};
 
 use super::from_books;
 use crate::{
-    api::{Api, books::with_requests, error::ApiError},
+    api::{Api, books::with_requests, error::ApiError, stops},
     books::{Books, BooksError, DepositQuery, Forwarded, Located, Place},
     handle::NoAnswer,
 };
@@ -43,6 +44,8 @@ pub(super) enum TextKind {
 pub(super) struct Match {
     pub view: SessionView,
     pub explanation: Explanation,
+    /// Who has stopped it, unless the explanation says so.
+    pub stops: Vec<RequestStop>,
     /// When the chain accepted its transaction, if that is final.
     pub accepted: Option<UnixSeconds>,
 }
@@ -60,13 +63,21 @@ pub(super) async fn find(api: &Api, overview: &Overview, text: &str) -> Result<F
     let (views, explanations) = explain_all(api, Vec::from_iter(keys.iter().copied())).await?;
     let views = with_requests(api, views).await;
     let times = accepted_at(api, &views).await;
+    let events = Vec::from_iter(views.iter().map(|view| view.event));
+    let mut objections = stops::objections(api, events).await.unwrap_or_default().into_iter();
     let mut payments = Vec::new();
-    for (place, (mut view, explanation)) in views.into_iter().zip(explanations).enumerate() {
+    for (place, (mut view, mut explanation)) in views.into_iter().zip(explanations).enumerate() {
         if let Some(source) = sources.get(&view.event) {
             (view.source, view.id) = (Some(source.clone()), Some(text.to_owned()));
         }
         keys.remove(&view.event);
-        payments.push(Match { view, explanation, accepted: times.get(place).copied().flatten() });
+        let mut stopped = objections.next().unwrap_or_default().stops;
+        match stops::advice(view.state, &stopped) {
+            Some(advice) => explanation.text = advice,
+            None => stopped.clear(),
+        }
+        let accepted = times.get(place).copied().flatten();
+        payments.push(Match { view, explanation, stops: stopped, accepted });
     }
     let refused = overview.refused.iter().filter(|refused| keys.remove(&refused.event)).cloned().collect();
     let (kind, query) = classify(text, api.identity.network, &overview.group.address);

@@ -1,5 +1,6 @@
 //! Formats amounts, times and ids for people.
 
+use igra_api::RequestStop;
 use igra_config::text::visible;
 use igra_core::UnixSeconds;
 use igra_group::Sompi;
@@ -103,6 +104,11 @@ pub(super) fn prose(text: &str) -> Markup {
     }
 }
 
+/// Who has stopped a request, and why. A reason is a person's own text, so it is not formatted as prose.
+pub(super) fn stops(stops: &[RequestStop]) -> Markup {
+    html! { @for stop in stops { p { "The request was " bdi { (visible(&stop.to_string())) } "." } } }
+}
+
 /// `1 payment`, `2 000 payments`.
 pub(super) fn count(number: usize, thing: &str) -> String {
     let ending = if number == 1 { "" } else { "s" };
@@ -112,6 +118,13 @@ pub(super) fn count(number: usize, thing: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn the_reason_of_a_stop_stays_text() {
+        let shown = stops(&[RequestStop::veto("cy", "<b>`1234567`\u{202e}")]).into_string();
+
+        assert!(shown.contains(r"&lt;b&gt;`1234567`\u{202e}"), "{shown}");
+    }
 
     #[test]
     fn amounts_are_grouped_by_thousands_before_the_point_only() {

@@ -12,7 +12,7 @@ use igra_tx::EventKey;
 
 use super::admitted::Admitted;
 use crate::{
-    api::{Api, books::with_requests, error::ApiError},
+    api::{Api, books::with_requests, error::ApiError, stops},
     date::utc_now,
 };
 
@@ -25,18 +25,34 @@ pub async fn submit(Admitted { api, caller, body }: Admitted) -> Result<Response
 }
 
 pub async fn event(State(api): State<Api>, Path(key): Path<String>) -> Result<Json<EventAnswer>, ApiError> {
-    explained(&api, event_key(&key, "key")?).await
+    let event = event_key(&key, "key")?;
+    match explained(&api, event).await {
+        Err(error) if error == ApiError::unknown_event() => Err(with_rejection(&api, event, error).await),
+        answer => answer,
+    }
+}
+
+/// A member stores no request that it rejects, but a client may want to replace one.
+async fn with_rejection(api: &Api, event: EventKey, unknown: ApiError) -> ApiError {
+    match stops::objections(api, vec![event]).await.and_then(|mut found| found.pop()) {
+        Some(found) => unknown.with("rejected", found.is_rejected),
+        None => unknown,
+    }
 }
 
 /// An event, with the reason why it is where it is.
 pub(crate) async fn explained(api: &Api, event: EventKey) -> Result<Json<EventAnswer>, ApiError> {
     let (session, mut explanation) = api.handle.explain(event).await?.ok_or_else(ApiError::unknown_event)?;
     let answer = answers(api, vec![session]).await.remove(0);
-    if answer.state == SessionState::Void && !answer.is_known() {
-        explanation.text =
-            "This id is void, so it can never be paid, but this member has no request for it: if \
-                            the id is mistyped, a refund or replacement pays twice."
-                .to_owned();
+    let stopped = answer.all_stops();
+    if answer.state == SessionState::Void && !answer.is_known() && answer.rejected != Some(true) {
+        explanation.text = format!(
+            "{}This id is void, so it can never be paid, but this member has no request for it: if the id is \
+             mistyped, a refund or replacement pays twice.",
+            stops::in_words(&stopped)
+        );
+    } else if let Some(advice) = stops::advice(answer.state, &stopped) {
+        explanation.text = format!("{}{advice}", stops::in_words(&stopped));
     }
     Ok(Json(answer.explained(explanation)))
 }
@@ -59,7 +75,8 @@ pub async fn request(
             let message = "this member has no request with this source and id. Another member may have it, \
                            so send it again only with the same id";
             let error = ApiError::new(error.status, ErrorCode::UnknownEvent, message);
-            Err(error.with("event", event.to_string()).with("mayHaveMissed", may_have_missed))
+            let error = error.with("event", event.to_string()).with("mayHaveMissed", may_have_missed);
+            Err(with_rejection(&api, event, error).await)
         }
         Err(error) => Err(error),
     }
@@ -74,7 +91,9 @@ pub(crate) async fn answers(api: &Api, sessions: Vec<SessionView>) -> Vec<EventA
         answer.refill = refill;
         answer
     };
-    sessions.into_iter().map(answer).collect()
+    let mut answers = Vec::from_iter(sessions.into_iter().map(answer));
+    stops::add(api, &mut answers).await;
+    answers
 }
 
 /// Events in order of their keys.

@@ -1,0 +1,71 @@
+//! The cancels and vetoes of one payment request: who stopped it, and why.
+
+use std::fmt;
+
+use igra_core::DenialCode;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::values::Open;
+
+/// A cancel or a veto of a payment request.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[non_exhaustive]
+pub struct RequestStop {
+    /// Whether it is a cancel or a veto.
+    pub kind: Open<StopKind>,
+    /// The name of the guardian, approver or token, or `console` for a command in a member's pod. Null for a cancel
+    /// through an API that needs no token.
+    pub by: Option<String>,
+    /// The reason that this person gave. Show it as plain text.
+    pub reason: String,
+}
+
+/// How a person has stopped a payment request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "snake_case")]
+#[non_exhaustive]
+pub enum StopKind {
+    /// An administrator or the requester has cancelled the request.
+    Cancel,
+    /// A guardian has vetoed the request, and the policy has not lifted the veto.
+    Veto,
+}
+
+impl RequestStop {
+    /// `recorded` is `NAME: REASON`, as the audit log has it.
+    pub fn cancel(recorded: &str) -> Self {
+        let (by, reason) = recorded.split_once(": ").map_or((None, recorded), |(by, why)| (Some(by), why));
+        Self { kind: Open::Known(StopKind::Cancel), by: by.map(str::to_owned), reason: reason.to_owned() }
+    }
+
+    pub fn veto(by: &str, reason: &str) -> Self {
+        Self { kind: Open::Known(StopKind::Veto), by: Some(by.to_owned()), reason: reason.to_owned() }
+    }
+
+    /// The stop that denies or holds an open request.
+    pub(crate) fn of_denial(code: &Open<DenialCode>, actual: &str) -> Option<Self> {
+        match code.known()? {
+            DenialCode::Cancelled => Some(Self::cancel(actual.strip_prefix("by ").unwrap_or(actual))),
+            DenialCode::RefusedByGuardian => {
+                Some(Self { kind: Open::Known(StopKind::Veto), ..Self::cancel(actual) })
+            }
+            _ => None,
+        }
+    }
+}
+
+/// For example `vetoed by cy ("forged invoice")`. It escapes nothing.
+impl fmt::Display for RequestStop {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self.kind.known() {
+            Some(StopKind::Cancel) => "cancelled",
+            Some(StopKind::Veto) => "vetoed",
+            None => "stopped",
+        })?;
+        if let Some(by) = &self.by {
+            write!(f, " by {by}")?;
+        }
+        write!(f, " (\"{}\")", self.reason)
+    }
+}

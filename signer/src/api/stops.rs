@@ -1,0 +1,59 @@
+//! Adds to a response who has stopped a request and why, in place of the core's advice to pay again.
+
+use std::time::Duration;
+
+use igra_api::{EventAnswer, RequestStop};
+use igra_core::SessionState;
+use igra_tx::EventKey;
+use tokio::time::timeout;
+
+use super::{Api, books::in_books};
+use crate::books::Objections;
+
+/// The response to a cancel must not wait for all other readers.
+const WITHIN: Duration = Duration::from_secs(2);
+
+/// One result for each event. None if the ledger cannot tell, because the state of a payment must not depend on it.
+pub(super) async fn objections(api: &Api, events: Vec<EventKey>) -> Option<Vec<Objections>> {
+    if events.is_empty() {
+        return Some(Vec::new());
+    }
+    let books = api.handle.books()?;
+    timeout(WITHIN, in_books(&books, move |books| books.objections(&events))).await.ok()?.ok()?
+}
+
+/// Clients poll the payments that are under way, so those are not looked up.
+pub(super) async fn add(api: &Api, answers: &mut [EventAnswer]) {
+    let mut unpaid = Vec::new();
+    for answer in answers {
+        let has_ended = matches!(answer.state, SessionState::Expired | SessionState::Void);
+        if has_ended || answer.denial.is_some() || answer.is_voiding() {
+            unpaid.push(answer);
+        } else {
+            answer.stops = Some(Vec::new());
+        }
+    }
+    let events = Vec::from_iter(unpaid.iter().map(|answer| answer.event));
+    let found = objections(api, events).await.unwrap_or_default();
+    for (answer, Objections { stops, is_rejected }) in unpaid.into_iter().zip(found) {
+        (answer.stops, answer.rejected) = (Some(stops), Some(is_rejected));
+        // A cancel from an imported history is not in this member's audit log.
+        answer.stops = Some(answer.all_stops());
+    }
+}
+
+/// A sentence for each stop, each followed by a space.
+pub(super) fn in_words(stops: &[RequestStop]) -> String {
+    String::from_iter(stops.iter().map(|stop| format!("The request was {stop}. ")))
+}
+
+/// The text that follows the stops of a request. None where the core's explanation advises no new payment.
+pub(super) fn advice(state: SessionState, stops: &[RequestStop]) -> Option<String> {
+    let outcome = match state {
+        SessionState::Void => "It is void, so it can never be paid",
+        SessionState::Expired => "Its deadline has passed, but it is not void yet",
+        _ => return None,
+    };
+    (!stops.is_empty())
+        .then(|| format!("{outcome}. Do not request the payment again unless whoever stopped it agrees."))
+}
