@@ -16,6 +16,7 @@ use kube::{
     api::{AttachParams, AttachedProcess},
     client::UpgradeConnectionError,
 };
+use serde::de::DeserializeOwned;
 use tokio::{
     io::{AsyncReadExt, AsyncWrite, AsyncWriteExt},
     time::timeout,
@@ -59,7 +60,12 @@ impl PodExec {
 
     /// The fields that `igra-signer SUBJECT status` prints.
     pub async fn status(&self, subject: &str) -> Result<MemberState> {
-        let arguments = [subject, "status", "--output", "json"];
+        self.json(&[subject, "status"]).await
+    }
+
+    /// What a command prints with `--output json`.
+    pub async fn json<T: DeserializeOwned>(&self, arguments: &[&str]) -> Result<T> {
+        let arguments = [arguments, &["--output", "json"]].concat();
         let printed = self.within(PATIENCE, self.exec(&arguments, None)).await??;
         serde_json::from_slice(&printed)
             .with_context(|| format!("could not parse the output of the pod {}", self.pod))

@@ -7,14 +7,15 @@ use std::{
 
 use anyhow::{Context, bail};
 use clap::{Args, Subcommand};
-use igra_api::{PolicyConfirmation, routes};
-use igra_config::{Config, defaults::CONFIG_FILE};
+use igra_api::{DenialCode, EventQuery, PolicyConfirmation, routes};
+use igra_config::{Config, defaults::CONFIG_FILE, text::visible};
 use igra_group::Digest;
 use serde_json::json;
 
 use crate::{
     cli::{
         Output,
+        connect::Signer,
         orders::{Order, Status, part, show},
     },
     keys::{KeyError, Secret, SigningKey, read_password},
@@ -111,9 +112,43 @@ impl Policy {
             Self::Confirm(Confirm { order: Order { target, why }, end_delay, previous, hash }) => {
                 let mut confirmation = PolicyConfirmation::new(hash, end_delay, why.reason);
                 confirmation.previous = previous.as_deref().map(read_document).transpose()?;
-                let group = target.call(routes::CONFIRM_POLICY.verbatim(), &confirmation).await?;
+                let mut signer = target.connect().await?;
+                let notice = if end_delay { early_end(&mut signer).await } else { Ok(String::new()) };
+                let group = signer.call(routes::CONFIRM_POLICY.verbatim(), &confirmation).await?;
+                match notice {
+                    Ok(notice) => eprint!("{notice}"),
+                    Err(error) => eprintln!("could not list the payments that the timelock held: {error:#}"),
+                }
                 show(&part(&group.json, &["signedPolicy"]), why.output)
             }
+        }
+    }
+}
+
+/// Says what `--end-delay` does at this member. An approval tier may be of either policy.
+async fn early_end(signer: &mut Signer) -> anyhow::Result<String> {
+    let mut notice =
+        "--end-delay ends the timelock at this member, so the policy's looser rules take effect at once.\n"
+            .to_owned();
+    let mut after = None;
+    loop {
+        let page = signer.call(routes::EVENTS, &EventQuery::held(after)).await?;
+        for event in page.events {
+            let fate = match event.denial.as_ref().and_then(|denial| denial.code.known()) {
+                Some(DenialCode::Baseline) => "released",
+                Some(DenialCode::AwaitsApprovers | DenialCode::Wait) => {
+                    "released if only the previous policy requires its approvals or wait"
+                }
+                _ => continue,
+            };
+            let id = event.id.unwrap_or_else(|| event.event.to_string());
+            let (amount, to) = (event.amount_sompi.unwrap_or_default(), event.recipient.unwrap_or_default());
+            notice += &visible(&format!("{fate}: {id}, {amount} to {to}"));
+            notice.push('\n');
+        }
+        after = page.next;
+        if after.is_none() {
+            return Ok(notice);
         }
     }
 }

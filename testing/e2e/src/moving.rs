@@ -138,9 +138,14 @@ async fn with_owners(stage: &Stage) -> Result<String> {
         told.contains("the owners' timelock blocks the move") && told.contains("a shorter timelock"),
         "{told}"
     );
-    shell
-        .run(&format!("igra policy confirm vault-move.yaml --group vault --end-delay --yes; {move_}"))
-        .await?;
+    let told = shell.run("igra policy confirm vault-move.yaml --group vault --end-delay --yes 2>&1").await?;
+    ensure!(
+        told.contains("ends the timelock")
+            && told.contains("releases 0 payments")
+            && !told.contains("not listed"),
+        "{told}"
+    );
+    shell.run(&move_).await?;
     shell.run(&pay("vault2", "between")).await?;
     shell.refused(&format!("igra pay {thief} 1 --group vault2"), "does not allow payments to").await?;
 

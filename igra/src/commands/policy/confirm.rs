@@ -1,5 +1,7 @@
 //! `igra policy confirm`: tells the members of this cluster which policy is the newest of their owners.
 
+mod early_end;
+
 use std::path::PathBuf;
 
 use anyhow::{Result, ensure};
@@ -33,7 +35,7 @@ pub struct Confirm {
     /// Where you got the file; the members record this text permanently
     #[arg(long, value_name = "TEXT", default_value = "igra policy confirm")]
     reason: String,
-    /// End the policy's timelock early, so that its looser rules take effect immediately
+    /// End the policy's timelock early, so that its looser rules take effect immediately. Lists the payments that this releases
     #[arg(long)]
     end_delay: bool,
     #[command(flatten)]
@@ -53,11 +55,15 @@ impl Confirm {
         check_for(&signed, &group)?;
         let mut missed = Vec::new();
         let members = local_members(&cluster, &group, &progress).await?;
-        show(&signed);
-        if !self.end_delay {
+        if self.end_delay {
+            let pods = members.iter().map(|(member, _)| PodExec::new(&cluster, &group, &member.name));
+            early_end::show(&signed, &Vec::from_iter(pods), &progress).await;
+            confirm::ask(early_end::QUESTION, self.yes)?;
+        } else {
+            show(&signed);
             missed = would_skip_timelock(&cluster, &group, &signed, &progress).await;
+            confirm::ask(QUESTION, self.yes)?;
         }
-        confirm::ask(QUESTION, self.yes)?;
         for (member, _) in members {
             if missed.contains(&member.name) {
                 continue;
