@@ -1,8 +1,8 @@
 """Tests paying, looking up, waiting and cancelling while members fail."""
 
-from fakes import GROUP, SHORT, GroupTest, Json, Member, Response, error
+from fakes import APPROVER, GROUP, SHORT, GroupTest, Json, Member, Response, error
 
-from igra_client import Client, IgraError, OutcomeUnknown, Refused, Unavailable, Voided, replacement_id
+from igra_client import Client, IgraError, OutcomeUnknown, Refused, Stop, Unavailable, Voided, replacement_id
 from igra_client._signing import event_key
 
 PAY, CANCEL = "/v1/events", "/v1/commands"
@@ -11,6 +11,7 @@ LOOKUP = f"/v1/events/{EVENT}"
 UNKNOWN = error(404, "unknown_event")
 ONLY_CANCELLED: Json = {"event": "e", "state": "denied", "firstSeen": 1, "denial": {"code": "cancelled"}}
 ONLY_VOID: Json = {"event": "e", "state": "void", "kind": "void", "transaction": "t", "amountSompi": None}
+VETO: Json = {"kind": "veto", "by": "cy", "reason": "forged invoice"}
 
 
 def view(state: str, kind: str = "payment") -> Json:
@@ -65,6 +66,65 @@ class PaymentTest(GroupTest):
 
         with self.assertRaisesRegex(Refused, "^rent may still be paid"):
             self.client().replace("rent-replaced", GROUP.address, 1)
+
+    def test_a_veto_that_one_member_reports_needs_its_exact_reason(self) -> None:
+        self.everywhere(PAY, view("verified"))
+        self.everywhere(LOOKUP, {**view("void", "void"), "stops": []})
+        self.gamma.on(LOOKUP, {**view("void", "void"), "stops": [VETO]})
+
+        for client in (self.client(), self.trusting()):
+            with self.assertRaisesRegex(Refused, 'vetoed by cy ."forged invoice"') as raised:
+                client.replace("rent", GROUP.address, 1, allow_unknown=True, confirm_reasons=["forged"])
+            self.assertEqual((raised.exception.code, raised.exception.details["stops"]), ("stop_unconfirmed", [VETO]))
+        self.assertRaises(TypeError, self.client().replace, "rent", GROUP.address, 1, confirm_reasons="forged invoice")
+        self.client().replace("rent", GROUP.address, 1, confirm_reasons=["forged invoice"])
+
+        self.assertEqual([it["id"] for member in self.members for it in member.got(PAY)], ["rent-replaced"])
+
+    def test_only_the_cancel_of_another_person_needs_a_confirmation(self) -> None:
+        self.everywhere(PAY, view("verified"))
+        for kind, by, reason, is_allowed in (
+            ("cancel", APPROVER.name, "mistake", True),
+            ("cancel", "bo", "replaced by rent-replaced", True),
+            ("cancel", "bo", "mistake", False),
+            ("cancel", None, "mistake", False),
+            ("veto", APPROVER.name, "replaced by rent-replaced", False),
+            ("later", APPROVER.name, "mistake", False),
+        ):
+            self.everywhere(LOOKUP, {**view("void", "void"), "stops": [{"kind": kind, "by": by, "reason": reason}]})
+            if is_allowed:
+                self.client().replace("rent", GROUP.address, 1)
+            else:
+                self.assertRaisesRegex(Refused, "whoever stopped it", self.client().replace, "rent", GROUP.address, 1)
+
+    def test_the_veto_of_an_original_counts_for_its_replacement_too(self) -> None:
+        event = self.client().event_key("rent-replaced")
+        self.everywhere(LOOKUP, {**view("void", "void"), "stops": [VETO]})
+        self.everywhere(f"{PAY}/{event}", {**view("void", "void"), "event": event})
+
+        self.assertRaisesRegex(Refused, "^rent was vetoed", self.client().replace, "rent-replaced", GROUP.address, 1)
+
+    def test_an_older_member_shows_the_veto_of_an_open_request(self) -> None:
+        denial = {"code": "refused_by_guardian", "actual": "cy: see: 7"}
+        self.everywhere(LOOKUP, {**view("held"), "denial": denial})
+
+        payment = self.client().payment("rent")
+
+        self.assertEqual(payment and payment.stops, (Stop("veto", "cy", "see: 7"),))
+        self.assertRaisesRegex(Refused, "vetoed by cy", self.client().replace, "rent", GROUP.address, 1)
+
+    def test_nothing_is_replaced_while_no_member_can_tell_who_stopped_it(self) -> None:
+        self.everywhere(LOOKUP, {**view("void", "void"), "stops": None})
+
+        self.assertRaisesRegex(Unavailable, "no member can say", self.client().replace, "rent", GROUP.address, 1)
+
+    def test_a_void_names_its_stop_in_place_of_the_advice(self) -> None:
+        self.everywhere(LOOKUP, {**view("void", "void"), "stops": [{**VETO, "reason": "a\nb"}]})
+
+        with self.assertRaisesRegex(Voided, 'vetoed by cy ."a b"') as raised:
+            self.client().wait_until_settled("rent")
+
+        self.assertNotIn("replace", str(raised.exception))
 
     def test_a_member_that_hangs_is_left_for_the_next(self) -> None:
         self.beta.on(PAY, view("verified"))

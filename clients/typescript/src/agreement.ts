@@ -6,6 +6,7 @@ import { checkInteger } from "./amounts.js";
 import type { Group } from "./group.js";
 import type { Failure } from "./http.js";
 import { type Payment, serializable } from "./models.js";
+import { reportedStops } from "./stops.js";
 
 /** The name that a URL has given itself, and a value. */
 export interface Vote<V> {
@@ -62,7 +63,7 @@ export function membersNeeded({ threshold, publicKeys: { length: size } }: Group
 
 export function agreedPayment(poll: Poll<Payment>): Payment | null {
   const [payment, isKnown] = [agreedState(poll), poll.isEnough(poll.results.filter(({ value }) => value.isKnown))];
-  return payment && serializable({ ...payment, isKnown });
+  return payment && serializable({ ...payment, isKnown, stops: reportedStops(poll.results.map(({ value }) => value)) });
 }
 
 /** A payment is settled, paid or void only if enough members report that, with the same transaction. */

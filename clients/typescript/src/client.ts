@@ -15,6 +15,7 @@ import { readDeposits, readFeedPage, readPayment, text } from "./models.js";
 import { MOST_HELD, follow, readListing, readState } from "./provisional.js";
 import { Deadline, checkTimeout, survey, unavailable } from "./retries.js";
 import { type Approver, type Cancel, eventKey, hex, replacedIds, replacementId, requestHash } from "./signing.js";
+import { ASK_FIRST, checkStops, describe, objections, reportedStops } from "./stops.js";
 
 const POLL_INTERVAL_MS = 1_000;
 
@@ -42,6 +43,11 @@ export interface CallOptions {
 
 export interface WaitOptions extends CallOptions {
   timeoutMs?: number;
+}
+
+export interface ReplaceOptions extends CallOptions {
+  allowUnknown?: boolean;
+  confirmReasons?: readonly string[];
 }
 
 export interface FeedOptions extends CallOptions {
@@ -129,11 +135,7 @@ export class Client {
     const [call, deadline] = [this.#lookup(id), this.#deadline(options)];
     const first = await this.#current(call, deadline);
     if (first || this.#members.needed > 1) return first;
-    const { names } = await this.#members.roster(deadline);
-    const ask = (member: string) => this.#members.one(member, call, deadline).catch(nullIfUnknown);
-    for await (const payment of survey(names, ask, Math.floor(names.length / 2) + 1, deadline)) {
-      if (payment) return payment;
-    }
+    for await (const payment of this.#views(call, deadline, { isMajorityNeeded: true })) return payment;
     return null;
   }
 
@@ -141,10 +143,15 @@ export class Client {
   async waitUntilSettled(id: string, { timeoutMs = 600_000, signal }: WaitOptions = {}): Promise<Payment> {
     const payment = await this.#wait(id, new Deadline(timeoutMs, signal), (it) => it.isPaid || it.isFinal);
     if (payment.isPaid) return payment;
-    const message = payment.isKnown
-      ? `the request ${id} is void, so it will never be paid: if the payment is still due, call replace`
-      : `${id} is void, but too few members know it: check the id before you refund or call replace`;
-    throw new Voided(message, "void", { event: payment.event, known: payment.isKnown });
+    const stops = payment.stops ?? [];
+    const against = objections(id, stops, []);
+    let message = `the request ${id} is void, so it will never be paid: if the payment is still due, call replace`;
+    if (!payment.isKnown) {
+      message = `${id} is void, but too few members know it: check the id before you refund or call replace`;
+    } else if (against.length > 0) {
+      message = `${describe(id, against)}, and is void: ${ASK_FIRST}`;
+    }
+    throw new Voided(message, "void", { event: payment.event, known: payment.isKnown, stops });
   }
 
   /** Waits until the state is `paid` or `void`. Throws OutcomeUnknown after the timeout. */
@@ -178,14 +185,19 @@ export class Client {
    *
    * Throws Refused with the code `already_paid` or `not_void`, unless enough members show the request as void.
    * An id that they never knew may be mistyped, so it gets the code `not_known` unless you pass `allowUnknown`.
+   * A request that was vetoed, or cancelled by anyone but this client's approvers, gets `stop_unconfirmed` unless
+   * `confirmReasons` has the exact reason of each such stop. Let a person read a reason before you pass it.
    */
-  async replace(payment: PaymentRequest, options: CallOptions & { allowUnknown?: boolean } = {}): Promise<Receipt> {
+  async replace(payment: PaymentRequest, options: ReplaceOptions = {}): Promise<Receipt> {
+    const [names, reasons] = [this.#approvers.map((key) => key.name), options.confirmReasons ?? []];
+    if (typeof reasons === "string") throw new TypeError("confirmReasons must be an array of reasons");
     for (const id of [payment.id, ...replacedIds(payment.id)]) {
       const [old, event] = [await this.payment(id, options), this.eventKey(id)];
       if (old?.isPaid) {
         const message = `the transaction ${old.transaction} has paid the request ${id}, so it is not replaced`;
         throw new Refused(message, "already_paid", { event, transaction: old.transaction });
       }
+      if (old) checkStops(id, await this.#withAllStops(id, old, options), names, reasons);
       if (old ? old.state !== "void" : id === payment.id) {
         throw new Refused(`${id} may still be paid: cancel it, and wait until it is final`, "not_void", { event });
       }
@@ -276,6 +288,25 @@ export class Client {
       error = unavailable(`${needed} members must respond`, poll.failures);
     }
     throw error;
+  }
+
+  /** A trusted member may have lost its disk, so the others are asked too. */
+  async #withAllStops(id: string, payment: Payment, options: CallOptions): Promise<Payment> {
+    if (this.#members.needed > 1) return payment;
+    const views = [payment];
+    for await (const view of this.#views(this.#lookup(id), this.#deadline(options), { isMajorityNeeded: false })) {
+      views.push(view);
+    }
+    return { ...payment, stops: reportedStops(views) };
+  }
+
+  async *#views(call: Call<Payment>, deadline: Deadline, options: { isMajorityNeeded: boolean }): AsyncGenerator<Payment> {
+    const { names } = await this.#members.roster(deadline);
+    const ask = (member: string) => this.#members.one(member, call, deadline).catch(nullIfUnknown);
+    const needed = options.isMajorityNeeded ? Math.floor(names.length / 2) + 1 : 1;
+    for await (const payment of survey(names, ask, needed, deadline)) {
+      if (payment) yield payment;
+    }
   }
 
   #lookup(id: string): Call<Payment> {

@@ -31,7 +31,7 @@ export class OutcomeUnknown extends IgraError {
   override readonly name = "OutcomeUnknown";
 }
 
-/** The request is void, so it can never be paid. If the payment is still due, call `Client.replace`. */
+/** The request is void, so it can never be paid. `details.stops` says who has stopped it, and why. */
 export class Voided extends IgraError {
   override readonly name = "Voided";
 }

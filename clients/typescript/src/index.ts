@@ -2,8 +2,9 @@
 
 export { SOMPI_PER_KAS, toSompi } from "./amounts.js";
 export { Client } from "./client.js";
-export type { CallOptions, ClientOptions, FeedOptions, PaymentRequest, WaitOptions } from "./client.js";
+export type { CallOptions, ClientOptions, FeedOptions, PaymentRequest, ReplaceOptions, WaitOptions } from "./client.js";
 export { FeedGap, IgraError, OutcomeUnknown, Refused, Unavailable, Voided } from "./errors.js";
 export { Group, type GroupOptions } from "./group.js";
-export type { Cancellation, FeedPage, Item, Notice, Payment, PendingDeposit, ProvisionalPage, Receipt } from "./models.js";
+export type { Cancellation, FeedPage, Item, Notice, Payment, PendingDeposit, ProvisionalPage } from "./models.js";
+export type { Receipt, Stop } from "./models.js";
 export { Approver, replacementId } from "./signing.js";

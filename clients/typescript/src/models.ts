@@ -16,6 +16,14 @@ export interface Cancellation {
   isKnown: boolean;
 }
 
+/** A person's cancel or veto of a payment request. Show `by` and `reason` as plain text. */
+export interface Stop {
+  /** `cancel` or `veto`. */
+  kind: string;
+  by: string | null;
+  reason: string;
+}
+
 /**
  * A payment request. Enough members confirm the states `settled`, `paid` and `void`, but not the others.
  *
@@ -38,6 +46,8 @@ export interface Payment {
   reason: string | null;
   /** The same for people. */
   explanation: string | null;
+  /** The cancels and vetoes that any responding member reports. Null if no member can tell now. */
+  stops?: Stop[] | null;
 }
 
 /** A change to the group's funds. docs/reference/api.md#the-feed explains the fields. */
@@ -117,7 +127,23 @@ export function readPayment(json: Json): Payment {
     transaction: optional(text, json, "transaction"),
     reason: optional(text, explanation, "reason"),
     explanation: optional(text, explanation, "text"),
+    stops: readStops(json),
   });
+}
+
+function readStops(json: Json): Stop[] | null {
+  if ("stops" in json) return optional(objects, json, "stops")?.map(readStop) ?? null;
+  // An older member shows a stop only in the denial of an open request.
+  const denial = isObject(json.denial) ? json.denial : {};
+  const [isCancel, recorded] = [denial.code === "cancelled", optional(text, denial, "actual")];
+  if (recorded === null || !(isCancel || denial.code === "refused_by_guardian")) return [];
+  const [by = "", ...rest] = (isCancel ? recorded.replace(/^by /, "") : recorded).split(": ");
+  const kind = isCancel ? "cancel" : "veto";
+  return [rest.length > 0 ? { kind, by, reason: rest.join(": ") } : { kind, by: null, reason: by }];
+}
+
+function readStop(json: Json): Stop {
+  return { kind: text(json, "kind"), by: optional(text, json, "by"), reason: text(json, "reason") };
 }
 
 export function readItem(given: Json): Item {

@@ -5,7 +5,7 @@ import { test } from "node:test";
 
 import { OutcomeUnknown, Unavailable, Voided, replacementId } from "../src/index.js";
 import { type Challenge, eventKey } from "../src/signing.js";
-import { GROUP, Member, Response, SHORT, error, startGroup } from "./fakes.js";
+import { APPROVER, GROUP, Member, Response, SHORT, error, startGroup } from "./fakes.js";
 
 const [PAY, CANCEL] = ["/v1/events", "/v1/commands"];
 const EVENT = eventKey(GROUP.network, "desk", "rent");
@@ -13,6 +13,7 @@ const LOOKUP = `/v1/events/${EVENT}`;
 const UNKNOWN = error(404, "unknown_event");
 const ONLY_CANCELLED = { event: "e", state: "denied", firstSeen: 1, denial: { code: "cancelled" } };
 const ONLY_VOID = { event: "e", state: "void", kind: "void", transaction: "t", amountSompi: null };
+const VETO = { kind: "veto", by: "cy", reason: "forged invoice" };
 const RENT = { id: "rent", recipient: GROUP.address, amountSompi: 2n ** 64n - 1n };
 
 function view(state: string, kind = "payment") {
@@ -63,6 +64,75 @@ test("a void replacement is not replaced while its original is open", async (t) 
   everywhere(`${PAY}/${event}`, { ...view("void", "void"), event });
 
   await assert.rejects(client().replace({ ...RENT, id: "rent-replaced" }), { message: /^rent may still be paid/ });
+});
+
+test("a veto that one member reports needs its exact reason", async (t) => {
+  const { members, gamma, urls, client, everywhere } = await startGroup(t);
+  everywhere(PAY, view("verified"));
+  everywhere(LOOKUP, { ...view("void", "void"), stops: [] });
+  gamma.on(LOOKUP, { ...view("void", "void"), stops: [VETO] });
+
+  for (const one of [client(), client(urls, { trustOneMember: true })]) {
+    await assert.rejects(one.replace(RENT, { allowUnknown: true, confirmReasons: ["forged"] }), {
+      message: /vetoed by cy ."forged invoice"/,
+      code: "stop_unconfirmed",
+      details: { event: "e", stops: [VETO] },
+    });
+  }
+  await assert.rejects(client().replace(RENT, { confirmReasons: "forged invoice" as never }), TypeError);
+  await client().replace(RENT, { confirmReasons: ["forged invoice"] });
+
+  assert.deepEqual(members.flatMap((member) => member.got(PAY)).map((it) => it.id), ["rent-replaced"]);
+});
+
+test("only the cancel of another person needs a confirmation", async (t) => {
+  const { client, everywhere } = await startGroup(t);
+  everywhere(PAY, view("verified"));
+  for (const [kind, by, reason, isAllowed] of [
+    ["cancel", APPROVER.name, "mistake", true],
+    ["cancel", "bo", "replaced by rent-replaced", true],
+    ["cancel", "bo", "mistake", false],
+    ["cancel", null, "mistake", false],
+    ["veto", APPROVER.name, "replaced by rent-replaced", false],
+    ["later", APPROVER.name, "mistake", false],
+  ] as const) {
+    everywhere(LOOKUP, { ...view("void", "void"), stops: [{ kind, by, reason }] });
+    if (isAllowed) await client().replace(RENT);
+    else await assert.rejects(client().replace(RENT), { code: "stop_unconfirmed" });
+  }
+});
+
+test("the veto of an original counts for its replacement too", async (t) => {
+  const { client, everywhere } = await startGroup(t);
+  const event = client().eventKey("rent-replaced");
+  everywhere(LOOKUP, { ...view("void", "void"), stops: [VETO] });
+  everywhere(`${PAY}/${event}`, { ...view("void", "void"), event });
+
+  await assert.rejects(client().replace({ ...RENT, id: "rent-replaced" }), { message: /^rent was vetoed/ });
+});
+
+test("an older member shows the veto of an open request", async (t) => {
+  const { client, everywhere } = await startGroup(t);
+  everywhere(LOOKUP, { ...view("held"), denial: { code: "refused_by_guardian", actual: "cy: see: 7" } });
+
+  const payment = await client().payment("rent");
+
+  assert.deepEqual(payment?.stops, [{ kind: "veto", by: "cy", reason: "see: 7" }]);
+  await assert.rejects(client().replace(RENT), { message: /vetoed by cy/ });
+});
+
+test("nothing is replaced while no member can tell who stopped it", async (t) => {
+  const { client, everywhere } = await startGroup(t);
+  everywhere(LOOKUP, { ...view("void", "void"), stops: null });
+
+  await assert.rejects(client().replace(RENT), { name: "Unavailable", code: "stops_unknown" });
+});
+
+test("a void names its stop in place of the advice", async (t) => {
+  const { client, everywhere } = await startGroup(t);
+  everywhere(LOOKUP, { ...view("void", "void"), stops: [{ ...VETO, reason: "a\nb" }] });
+
+  await assert.rejects(client().waitUntilSettled("rent"), { name: "Voided", message: /^(?!.*replace).*vetoed by cy ."a b"/ });
 });
 
 test("a member that hangs is left for the next", async (t) => {

@@ -4,7 +4,7 @@ from ._amounts import SOMPI_PER_KAS, to_sompi
 from ._client import Client
 from ._errors import FeedGap, IgraError, OutcomeUnknown, Refused, Unavailable, Voided
 from ._group import Group
-from ._models import Cancellation, FeedPage, Item, Notice, Payment, PendingDeposit, Receipt
+from ._models import Cancellation, FeedPage, Item, Notice, Payment, PendingDeposit, Receipt, Stop
 from ._provisional import ProvisionalPage
 from ._signing import Approver, replacement_id
 
@@ -25,6 +25,7 @@ __all__ = [
     "ProvisionalPage",
     "Receipt",
     "Refused",
+    "Stop",
     "Unavailable",
     "Voided",
     "replacement_id",

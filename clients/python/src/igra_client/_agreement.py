@@ -8,6 +8,7 @@ from ._amounts import check_integer
 from ._group import Group
 from ._http import Failure
 from ._models import Payment, T
+from ._stops import reported_stops
 
 V = TypeVar("V")
 
@@ -54,7 +55,8 @@ def members_needed(group: Group, quorum: int) -> int:
 
 def agreed_payment(poll: Poll[Payment]) -> Payment | None:
     payment = _agreed_state(poll)
-    return payment and replace(payment, is_known=poll.is_enough(vote for vote in poll.results if vote[1].is_known))
+    is_known = poll.is_enough(vote for vote in poll.results if vote[1].is_known)
+    return payment and replace(payment, is_known=is_known, stops=reported_stops(it for _, it in poll.results))
 
 
 def _agreed_state(poll: Poll[Payment]) -> Payment | None:

@@ -1,7 +1,8 @@
 """The calls that an application makes to a group."""
 
+import dataclasses
 import os
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 from typing import Any
 
 from . import _provisional, _signing
@@ -30,6 +31,7 @@ from ._models import (
 from ._provisional import ProvisionalPage
 from ._retries import Deadline, survey, unavailable
 from ._signing import Approver
+from ._stops import ASK_FIRST, check_stops, describe, objections, reported_stops
 
 _POLL_INTERVAL = 1.0
 
@@ -76,6 +78,7 @@ class Client:
         self._members = Members(group, endpoints, request_timeout, quorum, needed)
         self._source = source
         self._approvers = tuple(approvers)
+        self._names = [key.name for key in self._approvers]
         self._timeout = timeout
 
     @classmethod
@@ -121,12 +124,7 @@ class Client:
         payment = self._current(call, deadline)
         if payment or self._members.needed > 1:
             return payment
-        names = self._members.roster(deadline).names
-
-        def ask(member: str) -> Payment | None:
-            return _if_known(lambda: self._members.one(member, call, deadline))
-
-        return next(filter(None, survey(names, ask, len(names) // 2 + 1, deadline)), None)
+        return next(self._views(call, deadline, is_majority_needed=True), None)
 
     def wait_until_settled(self, id: str, *, timeout: float = 600) -> Payment:
         """Waits until you can report the payment as made. Raises Voided, or OutcomeUnknown after the timeout."""
@@ -135,7 +133,10 @@ class Client:
             message = f"the request {id} is void, so it will never be paid: if the payment is still due, call replace"
             if not payment.is_known:
                 message = f"{id} is void, but too few members know it: check the id before you refund or call replace"
-            raise Voided(message, "void", {"event": payment.event, "known": payment.is_known})
+            elif stops := objections(id, payment.stops or (), ()):
+                message = f"{describe(id, stops)}, and is void: {ASK_FIRST}"
+            reported = list(map(dataclasses.asdict, payment.stops or ()))
+            raise Voided(message, "void", {"event": payment.event, "known": payment.is_known, "stops": reported})
         return payment
 
     def wait_until_final(self, id: str, *, timeout: float = 7_200) -> Payment:
@@ -168,17 +169,24 @@ class Client:
         memo: str = "",
         deadline: int | None = None,
         allow_unknown: bool = False,
+        confirm_reasons: Collection[str] = (),
     ) -> Receipt:
         """Like `pay`, in place of the void request `id`. It sends `replacement_id(id)`, so it pays only once.
 
         Raises Refused with the code `already_paid` or `not_void`, unless enough members show the request as void.
         An id that they never knew may be mistyped, so it gets the code `not_known` unless you pass `allow_unknown`.
+        A request that was vetoed, or cancelled by anyone but this client's approvers, gets `stop_unconfirmed` unless
+        `confirm_reasons` has the exact reason of each such stop. Let a person read a reason before you pass it.
         """
+        if isinstance(confirm_reasons, str):
+            raise TypeError("confirm_reasons must be a list of reasons")
         for replaced in [id, *_signing.replaced_ids(id)]:
             old, details = self.payment(replaced), {"event": self.event_key(replaced)}
             if old and old.is_paid:
                 message = f"the transaction {old.transaction} has paid the request {replaced}, so it is not replaced"
                 raise Refused(message, "already_paid", {**details, "transaction": old.transaction})
+            if old:
+                check_stops(replaced, self._with_all_stops(replaced, old), self._names, confirm_reasons)
             if old.state != "void" if old else replaced == id:
                 message = f"{replaced} may still be paid: cancel it, and wait until it is final"
                 raise Refused(message, "not_void", details)
@@ -258,6 +266,21 @@ class Client:
             if len(poll.results) + len(poll.refusals("unknown_event")) >= needed:
                 return agreed_payment(poll)
         raise unavailable(f"{needed} members must respond", poll.failures)
+
+    def _with_all_stops(self, id: str, payment: Payment) -> Payment:
+        """A trusted member may have lost its disk, so the others are asked too."""
+        if self._members.needed > 1:
+            return payment
+        views = self._views(self._lookup(id), Deadline(self._timeout), is_majority_needed=False)
+        return dataclasses.replace(payment, stops=reported_stops([payment, *views]))
+
+    def _views(self, call: Call[Payment], deadline: Deadline, *, is_majority_needed: bool) -> Iterator[Payment]:
+        names = self._members.roster(deadline).names
+
+        def ask(member: str) -> Payment | None:
+            return _if_known(lambda: self._members.one(member, call, deadline))
+
+        return filter(None, survey(names, ask, len(names) // 2 + 1 if is_majority_needed else 1, deadline))
 
     def _lookup(self, id: str) -> Call[Payment]:
         return Call(f"/v1/events/{self.event_key(id)}", read_payment)

@@ -31,7 +31,7 @@ class OutcomeUnknown(IgraError):
 
 
 class Voided(IgraError):
-    """The request is void, so it can never be paid. If the payment is still due, call `Client.replace`."""
+    """The request is void, so it can never be paid. `details["stops"]` says who has stopped it, and why."""
 
 
 class FeedGap(IgraError):

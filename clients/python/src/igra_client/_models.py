@@ -28,6 +28,16 @@ class Cancellation:
 
 
 @dataclass(frozen=True)
+class Stop:
+    """A person's cancel or veto of a payment request. Show `by` and `reason` as plain text."""
+
+    kind: str
+    """`cancel` or `veto`."""
+    by: str | None
+    reason: str
+
+
+@dataclass(frozen=True)
 class Payment:
     """A payment request. Enough members confirm the states `settled`, `paid` and `void`, but not the others.
 
@@ -50,6 +60,8 @@ class Payment:
     """The same for people."""
     is_known: bool = False
     """Whether enough members have had a request with this id. If not, the id may be mistyped: do not refund."""
+    stops: tuple[Stop, ...] | None = ()
+    """The cancels and vetoes that any responding member reports. None if no member can tell now."""
 
 
 @dataclass(frozen=True)
@@ -130,7 +142,26 @@ def read_payment(json: Json) -> Payment:
         explanation=optional(explanation, "text", str),
         # A cancel alone sets none of these. Older members lack the field `known`.
         is_known=is_paid or any(json.get(name) for name in ("source", "amountSompi", "payloadHash")),
+        stops=_read_stops(json),
     )
+
+
+def _read_stops(json: Json) -> tuple[Stop, ...] | None:
+    if "stops" in json:
+        stops = optional(json, "stops", list)
+        return None if stops is None else tuple(map(_read_stop, stops))
+    # An older member shows a stop only in the denial of an open request.
+    denial = optional(json, "denial", dict) or {}
+    kind = {"cancelled": "cancel", "refused_by_guardian": "veto"}.get(optional(denial, "code", str) or "")
+    recorded = optional(denial, "actual", str)
+    if kind is None or recorded is None:
+        return ()
+    by, has_name, reason = (recorded.removeprefix("by ") if kind == "cancel" else recorded).partition(": ")
+    return (Stop(kind, by, reason) if has_name else Stop(kind, None, by),)
+
+
+def _read_stop(json: Json) -> Stop:
+    return Stop(required(json, "kind", str), optional(json, "by", str), required(json, "reason", str))
 
 
 def read_item(json: Json) -> Item:
