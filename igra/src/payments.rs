@@ -1,5 +1,6 @@
 //! Makes, sends, finds and follows payment requests.
 
+pub mod consent;
 pub mod fees;
 pub mod follow;
 pub mod known_ids;
@@ -11,6 +12,7 @@ pub mod refills;
 pub mod replacements;
 pub mod request;
 pub mod rules;
+pub mod stops;
 
 pub use follow::{Likeness, SAME_ID, event_json, is_done, read_events, summary, transaction_of};
 pub use lookup::{Payment, known_sources};

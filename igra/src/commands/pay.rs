@@ -16,7 +16,9 @@ use serde_json::json;
 use crate::{
     connect::is_refusal,
     payments::{
-        Likeness, Payer, PayerFlags, SAME_ID, fees,
+        Likeness, Payer, PayerFlags, SAME_ID,
+        consent::Consent,
+        fees,
         follow::{self, Voided, send},
         is_done, known_ids, lists, manifest,
         replacements::{Replacement, id_after},
@@ -44,6 +46,10 @@ The new id is derived from the old id, so a request is replaced only once. If th
 command fails. You can replace a request that you have signed. For any other request, you need admin tokens, or an
 administrator must cancel the request first.
 
+A request that was vetoed, or cancelled by someone else, is replaced only if you confirm the reason: on a terminal by your
+answer, and otherwise with --confirm-reason. An id that no member has stored or rejected needs --allow-unknown. Both
+rules also apply to a list's line or an --id that ends in -replaced, and --yes confirms neither.
+
 A list has a header and one payment per line:
   id,address,amount,memo
   may-anna,kaspa:qq…,12.5,salary
@@ -66,6 +72,8 @@ pub struct Pay {
     /// Cancel the request with this id, and pay once it is void. The new request gets the id ID-replaced
     #[arg(long, value_name = "ID", conflicts_with_all = ["file", "manifest", "id"])]
     replaces: Option<String>,
+    #[command(flatten)]
+    consent: Consent,
     /// What the payment is for
     #[arg(long, value_name = "TEXT", default_value = "")]
     memo: String,
@@ -92,7 +100,7 @@ pub struct Pay {
 }
 
 impl Pay {
-    pub async fn run(self) -> Result<()> {
+    pub async fn run(mut self) -> Result<()> {
         if self.file.is_some() {
             self.from.check_has_policy("finding a list's earlier payments")?;
         }
@@ -103,7 +111,7 @@ impl Pay {
             "the source reserve accepts neither --file nor --manifest: pass ADDRESS and KAS"
         );
         if let Some(file) = &self.file {
-            return lists::pay(payer, file, &self.list, timeout, self.output).await;
+            return lists::pay(payer, file, &self.list, &self.consent, timeout, self.output).await;
         }
         let request = self.request(&payer)?;
         if let Some(refusal) = payer.rules.refusal(&request.recipient, request.amount) {
@@ -130,11 +138,17 @@ impl Pay {
         let is_other =
             |event: &EventAnswer| Likeness::of(event, &request, payer.wallet.network) == Likeness::Other;
         let is_taken = known.iter().any(is_other);
+        // A repeated command needs no confirmation for a request that it cannot cause any more.
+        let sent = known.iter().filter(|event| event.is_known() || event.state == SessionState::Void);
+        let is_new = sent.count() <= payer.members / 2 && !known.iter().any(|it| is_done(it.state));
+        let consent = is_new.then_some(&mut self.consent);
         if let Some(old) = &self.replaces {
             if is_taken {
                 bail!("another payment has already replaced {old}. {}", advice(&mut payer, old).await);
             }
-            replace::void(&mut payer, &self.from.target, old, timeout).await?;
+            replace::void(&mut payer, &self.from.target, old, consent, timeout).await?;
+        } else if let Some(consent) = consent {
+            replace::check_originals(&mut payer, id, consent).await?;
         }
         if known.iter().any(|event| is_done(event.state)) {
             let event = known_ids::confirmed(&payer, &request, known)?;

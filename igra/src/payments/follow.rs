@@ -22,6 +22,8 @@ pub const OTHER_ID: &str = "Another id would be paid in addition, so use one onl
 /// The advice for a void request whose id is not at hand.
 pub const REPLACE: &str =
     "If the payment is still due, use `igra pay --replaces ID`, which pays it only once";
+/// The advice for a void request whose stops and replacement are not at hand.
+pub const SEE_WHY: &str = "`igra why ID` shows whether somebody has stopped it, and how to replace it";
 
 const EVERY: Duration = Duration::from_millis(500);
 
@@ -147,7 +149,7 @@ pub async fn until_settled(
         let why = match first_answer(signers, routes::EVENT.of(key), &()).await {
             Ok(event) if is_done(event.state) => return Ok(event),
             Ok(event) if event.state == SessionState::Void => {
-                bail!(Voided(REPLACE.to_owned()))
+                bail!(Voided(SEE_WHY.to_owned()))
             }
             Ok(event) => event.why().to_owned(),
             Err(error) => format!("{error:#}"),

@@ -6,7 +6,7 @@ use igra_api::EventAnswer;
 use igra_events::{Request, event_key};
 
 use crate::payments::{
-    follow::{Likeness, OTHER_ID, REPLACE, is_done, transaction_of, view_of},
+    follow::{Likeness, OTHER_ID, SEE_WHY, is_done, transaction_of, view_of},
     payer::Payer,
 };
 
@@ -18,7 +18,7 @@ pub fn under_former_source(id: &str, source: &str, event: &EventAnswer) -> Strin
             format!("the id {id} was paid under {gone}, by the transaction {transaction}. {OTHER_ID}")
         }
         None if event.state == igra_core::SessionState::Void => {
-            format!("the id {id} is void under {gone}: remove the line. {REPLACE}")
+            format!("the id {id} is void under {gone}: remove the line. {SEE_WHY}")
         }
         None => format!(
             "the id {id} was sent under {gone}, and has not been paid so far. To continue, restore the \

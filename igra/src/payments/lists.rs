@@ -35,7 +35,7 @@ use tokio::time::sleep;
 use self::{lines::Payment, lock::Lock, report::Report, results::Results};
 use crate::{
     connect::first_answer,
-    payments::{follow::SAME_ID, payer::Payer},
+    payments::{consent::Consent, follow::SAME_ID, payer::Payer},
     terminal::{Bar, Output, Progress, confirm},
 };
 
@@ -78,6 +78,7 @@ pub async fn pay(
     mut payer: Payer,
     file: &Path,
     options: &Options,
+    consent: &Consent,
     timeout: Duration,
     output: Output,
 ) -> Result<()> {
@@ -99,7 +100,7 @@ pub async fn pay(
         problems.extend(payer.rules.refusal(&request.recipient, request.amount).map(|why| (*line, why)));
     }
     lines::refuse(problems)?;
-    let new = check_and_show(&mut payments, &results, &mut payer, options).await?;
+    let new = check_and_show(&mut payments, &results, &mut payer, options, consent).await?;
     if options.check {
         if output == Output::Json {
             println!(
@@ -147,6 +148,7 @@ async fn check_and_show(
     results: &Results,
     payer: &mut Payer,
     options: &Options,
+    consent: &Consent,
 ) -> Result<usize> {
     if !options.allow_doubles {
         lines::refuse(check::doubles(payments))?;
@@ -165,6 +167,7 @@ async fn check_and_show(
         progress.doing("comparing the ids that a spreadsheet can change with the group's payments");
         lines::refuse(repeats::in_history(payments, &mut payer.signers).await?)?;
     }
+    lines::refuse(voids::unconfirmed(payments, payer, consent).await?)?;
     if !payments.iter().all(Payment::has_paid_id) {
         payer.check_not_moved().await?;
     }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use anyhow::{Result, anyhow, bail, ensure};
 use clap::Args;
 use futures::future::join_all;
-use igra_api::{EventAnswer, routes};
+use igra_api::{EventAnswer, RequestStop, routes};
 use igra_config::text::visible;
 use igra_core::SessionState;
 use igra_events::event_key;
@@ -18,6 +18,7 @@ use crate::{
     payments::{
         follow::{REPLACE, event_json, summary, view_of},
         replacements::Replacement,
+        stops::{ASK_FIRST, add_new, describe},
     },
     terminal::{Output, Progress, in_words},
 };
@@ -200,6 +201,13 @@ impl Payment {
         self.events().any(EventAnswer::is_known)
     }
 
+    /// The cancels and vetoes that any member reports.
+    fn stops(&self) -> Vec<RequestStop> {
+        let mut stops = Vec::new();
+        add_new(&mut stops, self.events().flat_map(EventAnswer::all_stops));
+        stops
+    }
+
     /// The views of the members that know it.
     pub fn events(&self) -> impl Iterator<Item = &EventAnswer> {
         self.answers.iter().filter_map(|(_, answer)| answer.as_ref().ok()?.as_ref())
@@ -216,11 +224,16 @@ impl Payment {
         if let Some(transaction) = self.events().find_map(|event| event.transaction) {
             println!("transaction {transaction}");
         }
+        let stops = self.stops();
         for (member, answer) in &self.answers {
             let text = match answer {
                 // A member's own advice ignores the replacement.
                 Ok(Some(event)) if event.state == SessionState::Void => {
                     "void. The request can never be paid.".to_owned()
+                }
+                // A member that lacks the stop would advise a replacement.
+                Ok(Some(event)) if event.state == SessionState::Expired && !stops.is_empty() => {
+                    "expired. The deadline has passed, but the request is not void yet.".to_owned()
                 }
                 Ok(Some(event)) => format!("{}. {}", event.state_name(), event.why()),
                 Ok(None) => "does not know this payment".to_owned(),
@@ -228,13 +241,18 @@ impl Payment {
             };
             println!("\n{member}: {}", visible(&text));
         }
-        if !self.is_known() {
+        if !self.is_known() && self.events().all(|event| event.rejected != Some(true)) {
             println!(
                 "\nNo responding member has had this request. Check the id before you refund or pay again."
             );
         }
         match &self.replacement {
             Some(replacement) => println!("\n{}", replacement.advice()),
+            None if !stops.is_empty() => {
+                let has_ended = self.is_void() || self.events().any(|it| it.state == SessionState::Expired);
+                let advice = if has_ended { format!(" {ASK_FIRST}.") } else { String::new() };
+                println!("\n{}.{advice}", describe("The request", &stops));
+            }
             None if self.is_void() => println!("\n{REPLACE}. A bridge message cannot be replaced."),
             None => {}
         }
@@ -248,6 +266,7 @@ impl Payment {
         json!({
             "event": self.key, "source": self.source, "members": Vec::from_iter(self.answers.iter().map(answer)),
             "replacement": self.replacement.as_ref().map(Replacement::as_json), "known": self.is_known(),
+            "stops": self.stops(),
         })
     }
 }

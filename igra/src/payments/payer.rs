@@ -39,6 +39,8 @@ pub struct Payer {
     pub wallet: Wallet,
     pub rules: Rules,
     pub source: Source,
+    /// The names under which the members record this person's cancels: that of the key, and that of the tokens.
+    pub names: Vec<String>,
     pub signers: Vec<Signer>,
     /// The number of members in the cluster or at the URLs, also those that do not answer.
     pub members: usize,
@@ -90,6 +92,7 @@ impl PayerFlags {
         Ok(Payer {
             wallet: *wallet,
             rules,
+            names: source.approver().into_iter().chain(access.name()).collect(),
             source,
             signers,
             members,
@@ -109,7 +112,9 @@ impl PayerFlags {
         let name = self.target.group.clone().unwrap_or_else(|| wallet.group.to_string()[..8].to_owned());
         let members = signers.len() + silent.len();
         let liars = self.target.urls.connection.as_ref().map_or(Ok(0), |connection| connection.liars())?;
-        Ok(Payer { wallet, rules, source, signers, members, liars, group: name, namespace: None })
+        let of_tokens = self.target.urls.access().and_then(|access| access.name());
+        let names = source.approver().into_iter().chain(of_tokens).collect();
+        Ok(Payer { wallet, rules, source, names, signers, members, liars, group: name, namespace: None })
     }
 }
 

@@ -1,8 +1,10 @@
 //! Finds the request that has replaced a void one, and says what is left to do. No member stores that link, because the id
 //! of a replacement is derived.
 
+use std::collections::BTreeMap;
+
 use futures::future::join_all;
-use igra_api::EventAnswer;
+use igra_api::{EventAnswer, RequestStop};
 use igra_config::text::visible;
 use igra_core::SessionState;
 use igra_events::{event_key, limits::ID_BYTES};
@@ -12,7 +14,10 @@ use serde_json::{Value, json};
 
 use crate::{
     connect::Signer,
-    payments::follow::{is_done, summary, transaction_of, view_of},
+    payments::{
+        follow::{is_done, summary, transaction_of, view_of},
+        stops::{ASK_FIRST, add_new, describe, makes_way_for},
+    },
 };
 
 const SUFFIX: &str = "-replaced";
@@ -28,6 +33,8 @@ pub struct Replacement {
     voids: usize,
     /// The most advanced view of the request that replaces `void`.
     event: Option<EventAnswer>,
+    /// By id: the stops that any member reports for the void request or for a replacement.
+    stops: BTreeMap<String, Vec<RequestStop>>,
 }
 
 /// The id of a replacement. It depends on the old id alone, so a request is replaced only once. The client packages
@@ -44,11 +51,20 @@ pub fn ids_before(id: &str) -> impl Iterator<Item = &str> {
 
 impl Replacement {
     pub fn of(source: &str, void: &str) -> Self {
-        Self { source: source.to_owned(), void: void.to_owned(), voids: 1, event: None }
+        Self {
+            source: source.to_owned(),
+            void: void.to_owned(),
+            voids: 1,
+            event: None,
+            stops: BTreeMap::new(),
+        }
     }
 
     /// Silent members can hide a replacement. That is safe, because the advised command would send the same id.
     pub async fn find(mut self, network: Network, signers: &mut [Signer]) -> Self {
+        let void = self.void_key(network);
+        let views = join_all(signers.iter_mut().map(|signer| view_of(signer, void))).await;
+        views.into_iter().flatten().flatten().for_each(|event| self.note_void(&event));
         loop {
             let key = self.key(network);
             let views = join_all(signers.iter_mut().map(|signer| view_of(signer, key))).await;
@@ -68,8 +84,19 @@ impl Replacement {
         event_key(network, &self.source, &self.id())
     }
 
-    /// Keeps one member's view of that key, unless another member knew more.
+    /// The key of the last id that is known to be void.
+    pub fn void_key(&self, network: Network) -> EventKey {
+        event_key(network, &self.source, &self.void)
+    }
+
+    /// Keeps the stops in one member's view of the void request.
+    pub fn note_void(&mut self, event: &EventAnswer) {
+        self.note_stops(self.void.clone(), event);
+    }
+
+    /// Keeps one member's view of the replacement, unless another member knew more.
     pub fn note(&mut self, event: EventAnswer) {
+        self.note_stops(self.id(), &event);
         let rank = |it: &EventAnswer| (is_done(it.state), it.state == SessionState::Void, it.id.is_some());
         self.event = self.event.take().into_iter().chain([event]).max_by_key(rank);
     }
@@ -89,9 +116,11 @@ impl Replacement {
         self.event.is_some()
     }
 
+    /// Says who has stopped the payment. It advises a command only if nobody has.
     pub fn advice(&self) -> String {
+        let stopped = String::from_iter(self.stops.iter().map(|(id, stops)| describe(id, stops) + ". "));
         let (id, source) = (self.id(), shell_word(&self.source));
-        visible(&match &self.event {
+        let next = visible(&match &self.event {
             Some(event) if is_done(event.state) => format!(
                 "Its replacement {id} was paid by the transaction {}, so do not pay it again ({})",
                 transaction_of(event),
@@ -101,17 +130,27 @@ impl Replacement {
                 "Its replacement {id} may still be paid, so do not pay it again: see igra why {}",
                 arguments_for(&self.source, &id)
             ),
+            None if !stopped.is_empty() => ASK_FIRST.to_owned(),
             None => format!(
                 "{}If the payment is still due and was not made under another id, this command pays it only \
                  once, whoever runs it: igra pay ADDRESS KAS --replaces {} --source {source}",
                 if self.voids > 1 { "Its replacement is void too. " } else { "" },
                 shell_word(&self.void)
             ),
-        })
+        });
+        format!("{stopped}{next}")
     }
 
     pub fn as_json(&self) -> Value {
         json!({"id": self.id(), "replaces": self.void, "event": self.event})
+    }
+
+    fn note_stops(&mut self, id: String, event: &EventAnswer) {
+        let (mut stops, replacement) = (event.all_stops(), id_after(&id));
+        stops.retain(|stop| !makes_way_for(stop, &replacement));
+        if !stops.is_empty() {
+            add_new(self.stops.entry(id).or_default(), stops);
+        }
     }
 }
 
@@ -160,6 +199,24 @@ mod tests {
             assert!(advice.contains(words), "{advice}");
             assert_eq!(advice.contains("igra pay"), !replacement.exists());
         }
+    }
+
+    #[test]
+    fn a_stop_that_one_member_reports_takes_the_place_of_the_advice() {
+        let stopped = |stop: RequestStop| {
+            let mut event = event("void");
+            event.stops = Some(vec![stop]);
+            event
+        };
+        let mut replacement = Replacement::of("desk", "rent");
+        replacement.note_void(&stopped(RequestStop::cancel("anna: replaced by rent-replaced")));
+        assert!(replacement.advice().contains("igra pay"));
+
+        replacement.note(stopped(RequestStop::veto("cy", "forged")));
+        replacement.note(event("void"));
+        replacement.skip_void();
+
+        assert_eq!(replacement.advice(), format!("rent-replaced was vetoed by cy (\"forged\"). {ASK_FIRST}"));
     }
 
     #[test]

@@ -87,6 +87,11 @@ impl Source {
         })
     }
 
+    /// This person's name in the policy, if the source needs signatures.
+    pub fn approver(&self) -> Option<String> {
+        self.signer.as_ref().map(|(name, _)| name.clone())
+    }
+
     /// The key with which this person signs requests, if the source needs signatures.
     pub fn key(&self) -> Option<&ApproverKey> {
         self.signer.as_ref().map(|(_, key)| key)

@@ -1,9 +1,6 @@
 //! `igra pay --replaces`: cancels a request and waits for its void, so that its replacement cannot be paid beside it.
 
-use std::{
-    io::{IsTerminal, stderr, stdin},
-    time::Duration,
-};
+use std::time::Duration;
 
 use anyhow::{Context, Result, bail, ensure};
 use igra_api::{ErrorCode, EventAnswer};
@@ -14,15 +11,24 @@ use crate::{
     connect::{Failures, Signer, Target, admin_commands, is_refusal},
     members::replies::check_separate,
     payments::{
-        Payer, is_done, known_ids, known_sources,
+        Payer,
+        consent::{Consent, is_interactive},
+        is_done, known_ids, known_sources,
         replacements::{Replacement, arguments_for, id_after, ids_before},
+        stops::{Past, reason_for},
         transaction_of,
     },
     terminal::{Progress, confirm, in_words},
 };
 
-/// Returns when the old request can never be paid.
-pub async fn void(payer: &mut Payer, target: &Target, old: &str, timeout: Duration) -> Result<()> {
+/// Returns when the old request can never be paid. `consent` is None if the group has the replacement already.
+pub async fn void(
+    payer: &mut Payer,
+    target: &Target,
+    old: &str,
+    mut consent: Option<&mut Consent>,
+    timeout: Duration,
+) -> Result<()> {
     let (source, progress) = (payer.source.name.clone(), Progress::new());
     // The void of an id under one source says nothing about the same id under another.
     for other in known_sources(&mut payer.signers).await?.into_iter().filter(|name| *name != source) {
@@ -40,18 +46,11 @@ pub async fn void(payer: &mut Payer, target: &Target, old: &str, timeout: Durati
             elsewhere.advice(),
             id_after(old)
         );
+        if let Some(consent) = consent.as_deref_mut().filter(|_| !events.is_empty()) {
+            check_stops(payer, &other, old, consent, &progress).await?;
+        }
     }
     let events = known_ids::ask_all(payer, &source, old).await?;
-    // With a mistyped id, the real request would stay open.
-    ensure!(
-        !events.is_empty(),
-        "no member knows a request {old} from the source {source}. If the id is right, first run: igra \
-         cancel {}--reason REASON {}",
-        String::from_iter(
-            payer.namespace.iter().map(|it| format!("--group {} --namespace {it} ", payer.group))
-        ),
-        arguments_for(&source, old)
-    );
     let witnesses = payer.witnesses().await;
     if witnesses > 1 {
         check_separate(&target.urls).await?;
@@ -71,15 +70,17 @@ pub async fn void(payer: &mut Payer, target: &Target, old: &str, timeout: Durati
         );
     }
     let is_void_now = is_void(old, &events, needed)?;
-    if events.iter().filter(|event| event.is_known()).count() < witnesses {
-        progress.warn(format!("too few members have had a request {old}. If the id is mistyped, the real request can still be paid"));
-        // A script may cancel and replace a request that the members have rejected.
-        progress.ask(|| {
-            confirm::ask(
-                "Is this exactly the id that was sent?",
-                !(stdin().is_terminal() && stderr().is_terminal()),
-            )
-        })?;
+    if let Some(consent) = consent.as_deref_mut() {
+        for original in ids_before(old) {
+            check_stops(payer, &source, original, consent, &progress).await?;
+        }
+        let past = check_stops(payer, &source, old, consent, &progress).await?;
+        consent.check_was_sent(old, &past)?;
+        if past.witnesses.len() < witnesses && !consent.allow_unknown {
+            progress.warn(format!("too few members have had a request {old}. If the id is mistyped, the real request can still be paid"));
+            // Only the member that got a request records its rejection, so a script continues.
+            progress.ask(|| confirm::ask("Is this exactly the id that was sent?", !is_interactive()))?;
+        }
     }
     // An expired request needs the cancel too: a member that has only a record of it starts no void.
     if !is_void_now {
@@ -99,7 +100,36 @@ pub async fn void(payer: &mut Payer, target: &Target, old: &str, timeout: Durati
     };
     progress.wait(timeout, awaited).await.context("the replacement was not sent")?;
     progress.done(format!("{old} is void"));
+    // A guardian may have vetoed the request during the wait.
+    if let Some(consent) = consent.filter(|_| !is_void_now) {
+        check_stops(payer, &source, old, consent, &progress).await?;
+    }
     Ok(())
+}
+
+/// An id that ends in `-replaced` is a replacement too, so it needs the same confirmations.
+pub async fn check_originals(payer: &mut Payer, id: &str, consent: &mut Consent) -> Result<()> {
+    let (source, progress) = (payer.source.name.clone(), Progress::new());
+    for (place, original) in ids_before(id).enumerate() {
+        let past = check_stops(payer, &source, original, consent, &progress).await?;
+        if place == 0 && past.is_used {
+            consent.check_was_sent(original, &past)?;
+        }
+    }
+    Ok(())
+}
+
+async fn check_stops(
+    payer: &mut Payer,
+    source: &str,
+    id: &str,
+    consent: &mut Consent,
+    progress: &Progress,
+) -> Result<Past> {
+    let key = event_key(payer.wallet.network, source, id);
+    let past = Past::ask(&mut payer.signers, key).await;
+    consent.ask_about_stops(id, &past, &payer.names, progress)?;
+    Ok(past)
 }
 
 /// Fails if a member says that it was paid.
@@ -126,7 +156,7 @@ async fn cancel(
 ) -> Result<(usize, Failures)> {
     let event = event_key(payer.wallet.network, &payer.source.name, old);
     let request = Some((payer.source.name.clone(), old.to_owned()));
-    let command = Command::Cancel { event, reason: format!("replaced by {}", id_after(old)), request };
+    let command = Command::Cancel { event, reason: reason_for(&id_after(old)), request };
     let mut members = target.administered(&[]).await?;
     members.warn_of_others(progress, &format!("may have to cancel {old} too"));
     let signers = &mut members.signers;

@@ -16,7 +16,7 @@ use crate::{
     connect::Signer,
     payments::{
         fees,
-        follow::{Likeness, OTHER_ID, REPLACE},
+        follow::{Likeness, OTHER_ID, SEE_WHY},
         known_ids,
         payer::Payer,
     },
@@ -41,7 +41,7 @@ pub async fn find(
         payment.paid_earlier = payment.is_settled();
         let (line, id) = (payment.line, &payment.request.id);
         if payment.likeness == Likeness::Other && payment.state == Some(SessionState::Void) {
-            problems.push((line, format!("the id {id} is void: remove the line. {REPLACE}")));
+            problems.push((line, format!("the id {id} is void: remove the line. {SEE_WHY}")));
         } else if payment.likeness == Likeness::Other {
             problems.push((line, format!("the group has another payment with the id {id}")));
         } else if payment.recorded == Recorded::OtherPayment && payment.likeness != Likeness::Same {

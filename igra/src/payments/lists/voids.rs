@@ -1,19 +1,24 @@
-//! Finds the replacements of a list's void lines, and the new lines that would pay beside a replacement or its original.
+//! Finds the replacements of a list's void lines, and the new lines that would pay beside a replacement or its original,
+//! or against a veto or a cancel.
 
 use std::collections::HashSet;
 
+use anyhow::Result;
+use igra_api::EventAnswer;
 use igra_core::SessionState;
 use igra_events::event_key;
 
 use super::{
-    known,
+    batches, known,
     lines::{Payment, Problem},
     repeats,
     results::Fate,
 };
 use crate::payments::{
+    consent::Consent,
     payer::Payer,
     replacements::{Replacement, ids_before},
+    stops::Past,
 };
 
 /// Tells each void line what has become of its payment.
@@ -69,10 +74,51 @@ pub async fn replaced_early(payments: &[Payment], payer: &mut Payer) -> Vec<Prob
     problems
 }
 
+/// The new lines with the id of a replacement, whose original was stopped or never sent, unless the caller confirms that.
+pub async fn unconfirmed(payments: &[Payment], payer: &mut Payer, consent: &Consent) -> Result<Vec<Problem>> {
+    let new = payments.iter().filter(|payment| payment.state.is_none());
+    let originals = Vec::from_iter(
+        new.flat_map(|it| ids_before(&it.request.id).enumerate().map(move |id| (it.line, id))),
+    );
+    let keys = Vec::from_iter(
+        originals.iter().map(|(_, (_, id))| event_key(payer.wallet.network, &payer.source.name, id)),
+    );
+    let mut pasts = Vec::from_iter(keys.iter().map(|_| Past::default()));
+    let mut answers = Vec::new();
+    for member in payer.signers.chunks_mut(1) {
+        let (name, mut unsure) = (member[0].member.clone(), Vec::new());
+        let note = |at: usize, event: EventAnswer| {
+            if !pasts[at].note(&name, &event) {
+                unsure.push(at);
+            }
+        };
+        answers.push(batches::look_up(member, keys.iter().copied().zip(0..).collect(), note).await);
+        for at in unsure {
+            pasts[at].read_log(&mut member[0], keys[at]).await;
+        }
+    }
+    if answers.iter().all(Result::is_err) {
+        answers.pop().transpose()?;
+    }
+    let mut problems = Vec::new();
+    for ((line, (place, id)), past) in originals.into_iter().zip(pasts).filter(|(_, past)| past.is_used) {
+        let mut checked = consent.check_stops(id, &past, &payer.names);
+        if place == 0 {
+            checked = checked.and_then(|()| consent.check_was_sent(id, &past));
+        }
+        problems.extend(checked.err().map(|problem| (line, problem.to_string())));
+    }
+    Ok(problems)
+}
+
 /// `Replacement::find` for many ids, in batches.
 async fn find(ids: Vec<&str>, payer: &mut Payer) -> Vec<Replacement> {
     let network = payer.wallet.network;
     let mut found = Vec::from_iter(ids.into_iter().map(|id| Replacement::of(&payer.source.name, id)));
+    for member in payer.signers.chunks_mut(1) {
+        let asked = found.iter().map(|it| it.void_key(network)).zip(0..).collect();
+        known::ask_if_there(member, asked, |at, event| found[at].note_void(&event)).await;
+    }
     let mut open = Vec::from_iter(0..found.len());
     while !open.is_empty() {
         for member in payer.signers.chunks_mut(1) {

@@ -145,7 +145,7 @@ async fn replace_under_a_second_source(world: &World) {
         world
             .until_group(at, |group| group["policyDigest"].is_string() && group["policyDigest"] != digest)
             .await;
-        signer.command(&["forbid", "--reason", "a mistake", &key]).await.unwrap();
+        signer.command(&["forbid", "--reason", "replaced by old-replaced", &key]).await.unwrap();
     }
     for signer in [0, 1, 2] {
         world.until_key(&key, signer, |view| view["state"] == "void").await;
@@ -160,7 +160,7 @@ async fn replace_under_a_second_source(world: &World) {
     );
     assert!(paid.contains("devnet also has a request with the id old-replaced"), "{paid}");
     assert_eq!(received(world).await, ["7"]);
-    pay(world, "@ 8 --id old-replaced --source counter").await.unwrap();
+    pay(world, "@ 8 --id old-replaced --source counter --allow-unknown").await.unwrap();
     assert_eq!(received(world).await, ["7", "8"]);
 }
 
@@ -169,7 +169,8 @@ async fn follow_the_advice_with_a_member_down(world: &mut World) {
     let ids = ["two", "two-replaced"];
     for signer in &world.fleet.signers {
         for id in ids {
-            signer.command(&["forbid", "--reason", "a mistake", &World::key(id)]).await.unwrap();
+            let reason = format!("replaced by {id}-replaced");
+            signer.command(&["forbid", "--reason", &reason, &World::key(id)]).await.unwrap();
         }
     }
     for signer in [0, 1, 2] {
@@ -192,7 +193,7 @@ async fn follow_the_advice_with_a_member_down(world: &mut World) {
     let asked =
         world.shell(&format!("! echo n | script --quiet --return --command '{typed}' /dev/null")).await;
     assert!(asked.contains("If the id is mistyped"), "{asked}");
-    pay(world, "@ 3 --replaces two-replaced").await.unwrap();
+    pay(world, "@ 3 --replaces two-replaced --allow-unknown").await.unwrap();
     world.paid_at("two-replaced-replaced", 1).await;
     world.fleet.signers[0].kill().await.unwrap();
 
