@@ -39,4 +39,5 @@ mod takeover;
 mod tls;
 mod vault;
 mod void;
+mod void_reasons;
 mod world;
