@@ -132,7 +132,7 @@ async fn restore(members: &[Member<'_>], file: &Path, yes: bool, progress: &Prog
     );
     warn_of_peers(members, member, progress).await;
     let question = format!(
-        "{name} forgets all since this copy, including halts and cancels that are not void yet, and \
+        "{name} forgets all since this copy, including halts, and \
          {QUARANTINE}. Restore it?"
     );
     progress.ask(|| confirm::ask(&question, yes))?;
@@ -190,7 +190,7 @@ async fn rescue(
         );
         let (began, copy) = (time(now()), member.save_latest(folder).await?);
         member.restore(&copy).await?;
-        progress.warn(format!("repeat any `igra halt` or `igra cancel` since {began}: {name} may lack it"));
+        progress.warn(format!("repeat any `igra halt` since {began}: {name} may lack it"));
     }
     progress.done("no database is left to move");
     Ok(())

@@ -170,11 +170,42 @@ fn the_sweep_of_a_successor_that_has_nobody_to_tell_its_tag_is_needed() {
     ends(&scenario, 24);
 }
 
-/// Seed 1794. Three of five members have the cancel, and one of them has approved a migration that nobody follows.
+/// Seeds 1794 and 5007911 of version 0.3. A member that has approved a migration signs no void, so the void needs a member
+/// that the cancel has missed.
 #[test]
-fn a_cancel_whose_quorum_includes_a_moved_member_ends_once_it_is_repeated() {
-    let report = run_in(1794, None, OmittedRule::None, true);
+fn a_cancel_whose_quorum_includes_a_moved_member_ends_by_itself() {
+    let chances = [(Fault::OtherSuccessor, 1_000), (Fault::Cancel, 1_000), (Fault::SourceGap, 800)].into();
+    ends(&Scenario { events: 4, chances, ..Scenario::quiet(shape(4, 3, 3)) }, 4);
+}
 
-    assert_eq!(report.violation, None);
-    assert!(report.trace.iter().any(|line| line.contains("somebody again")), "the seed has lost its story");
+/// Seeds 776463 and 779123 of version 0.3. The payment that three members hold lacks the approval of the halted one.
+#[test]
+fn an_event_that_members_were_told_differently_may_wait_for_a_member_that_has_halted() {
+    let scenario = Scenario {
+        chances: [(Fault::PaymentForEach, 1_000), (Fault::Kill, 40)].into(),
+        faulty: [(MemberIndex(0), [Fault::TwoCopies].into())].into(),
+        ..Scenario::quiet(shape(4, 3, 3))
+    };
+    ends(&scenario, 6);
+}
+
+/// Seed 5005262 of version 0.3.
+#[test]
+fn a_payment_that_lost_its_deposit_while_all_members_were_down_is_left_to_the_runbook() {
+    let chances = [(Fault::DoubleSpend, 1_000), (Fault::ReorganiseDeep, 200), (Fault::NeverConfirms, 900)];
+    let quiet = Scenario::quiet(shape(4, 3, 3));
+    ends(&Scenario { total_loss: true, chaos_ms: 10_000, chances: chances.into(), ..quiet }, 8);
+}
+
+/// Seed 776862 of version 0.3. The hello that ends the handshake may come from the copy that missed the last promise.
+#[test]
+fn a_restored_member_may_reuse_a_number_that_only_a_member_with_two_copies_has_heard() {
+    let scenario = Scenario {
+        events: 4,
+        faulty: [(MemberIndex(1), [Fault::TwoCopies].into())].into(),
+        restored: goes_back(&[2], Fault::RestoredOld),
+        chances: [(Fault::Loss, 300), (Fault::Kill, 10)].into(),
+        ..Scenario::quiet(shape(3, 2, 3))
+    };
+    ends(&scenario, 6);
 }

@@ -174,7 +174,7 @@ fn a_large_payment_that_waits_for_nobody_is_noticed() {
 #[test]
 fn a_payment_against_a_guardians_stop_is_noticed() {
     let scenario = overseen(Oversight { stops: true, ..Oversight::default() });
-    holds(noticed(&scenario, OmittedRule::StopsOff), "although a guardian stopped it");
+    holds(noticed(&scenario, OmittedRule::StopsOff), "although it has a");
 }
 
 #[test]

@@ -88,10 +88,11 @@ impl PolicyFile {
         let promoted = administrators.iter().filter(|name| !self.keys([*name]).is_subset(&known));
         lines
             .map(|line| format!("this approval tier is removed or weakened: {line}"))
-            .chain(gone.map(|name| {
-                format!(
+            .chain(gone.map(|name| match self.restrictions.guardians.contains(name) {
+                true => format!("{name} has another key, and the former one can no longer veto or freeze"),
+                false => format!(
                     "{name} is no longer a guardian, so the vetoes and freezes of that key end immediately"
-                )
+                ),
             }))
             .chain(ended.map(|stop| format!("the veto or freeze {stop} is lifted immediately")))
             .chain(promoted.map(|name| {

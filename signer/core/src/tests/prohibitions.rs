@@ -7,7 +7,10 @@ use super::{
     sweeping::{coins, sweep_of},
     *,
 };
-use crate::{EndedEvent, InterventionKind, Missing, StoreWarnings, Trouble, messages::Ability};
+use crate::{
+    EndedEvent, InterventionKind, Missing, StoreWarnings, Trouble,
+    messages::{Ability, AskStops, Hello, NamedStop, StopsMessage},
+};
 
 #[test]
 fn an_empty_store_of_a_group_that_has_paid_approves_no_payment_until_it_is_confirmed() {
@@ -35,8 +38,8 @@ fn a_confirmation_does_not_replace_the_sweep() {
 }
 
 #[test]
-fn so_many_peers_must_be_able_that_each_quorum_has_one() {
-    for (members, quorum, needed) in [(3, 2, 2), (3, 3, 1), (4, 3, 2), (5, 3, 3), (5, 4, 2)] {
+fn so_many_peers_must_have_kept_their_stores_that_an_honest_one_has_each_binding_stop() {
+    for (members, quorum, needed) in [(3, 2, 2), (3, 3, 2), (4, 3, 3), (5, 3, 3), (5, 4, 4)] {
         let mut signer = lost(members, quorum);
 
         let enough = (1..members).find(|peer| {
@@ -67,6 +70,7 @@ fn a_hello_alone_counts_only_from_the_first_releases() {
         [("0.1.0", None, true), ("0.1.0", Some([1; 32]), false), ("0.2.0", None, false)]
     {
         let mut signer = lost(3, 3);
+        reports(&mut signer, 2, None);
         let mut hello = signer.hello();
         (hello.software, hello.tag) = (software.to_owned(), tag);
 
@@ -102,21 +106,66 @@ fn a_restored_store_waits_too_and_cannot_be_confirmed_before_its_node_has_answer
 }
 
 #[test]
-fn a_wallet_that_was_only_funded_or_spent_by_hand_needs_no_confirmation() {
+fn a_wallet_that_was_only_funded_or_spent_by_hand_needs_no_confirmation_if_another_store_is_new_too() {
     let mut signer = emptied(3, 2);
     let by_hand = Proposal { payload: Vec::new(), ..proposal_from(&signer, &event(1), 40) };
     signer.accept(9, 50, 100, &[&by_hand]);
     signer.wallet(coins(&signer));
 
     sweep(&mut signer);
+    assert_eq!(signer.coordinator.facts().missing(), [Missing::Confirmation]);
+
+    signer.hear(1, &Message::Hello(Hello { tag: Some([1; 32]), ..signer.hello() }));
+    signer.take(Input::Chain(tip_at(150)));
 
     assert!(may_pay(&signer));
+}
+
+#[test]
+fn a_peer_counts_once_this_member_has_all_its_stops() {
+    let cancel = || vec![NamedStop::cancel(key(&event(2)), "anna")];
+    let mut signer = lost(4, 3);
+    signer.take(Input::Drawn([7; 32]));
+
+    lists(&mut signer, 1, cancel());
+    [2, 3].into_iter().for_each(|peer| lists(&mut signer, peer, Vec::new()));
+    assert!(waits(&signer), "one peer may be the last that has a cancel, or may lie");
+
+    signer.hear(2, &Message::Stops(StopsMessage { asked: None, stops: cancel() }));
+    assert!(!waits(&signer));
+}
+
+#[test]
+fn neither_a_peers_ability_nor_its_list_for_an_earlier_tag_ends_the_wait() {
+    let mut signer = lost(3, 2);
+    signer.take(Input::Drawn([7; 32]));
+    lists(&mut signer, 1, Vec::new());
+
+    signer.take(Input::PeerUp(MemberIndex(2)));
+    signer.hear(2, &Message::Ability(Ability::of(None)));
+    let asked = Some(AskStops { tag: [1; 32], after: None });
+    signer.hear(2, &Message::Stops(StopsMessage { asked, stops: Vec::new() }));
+    assert!(waits(&signer));
+
+    lists(&mut signer, 2, Vec::new());
+    assert!(!waits(&signer));
+}
+
+#[test]
+fn a_halted_peer_does_not_list_its_stops() {
+    let (mut signer, ask) = (Signer::new(1, Q2), Message::AskStops(AskStops { tag: [1; 32], after: None }));
+    assert_eq!(signer.hear(0, &ask).sent_kinds(), [MessageKind::Stops]);
+
+    signer.take(Input::Halt { reason: "anna: a theft".to_owned() });
+
+    assert_eq!(signer.hear(0, &ask).sent_kinds(), []);
 }
 
 #[test]
 fn after_a_gap_only_a_history_without_payments_ends_the_wait() {
     for has_paid in [true, false] {
         let mut signer = emptied(3, 2);
+        signer.hear(1, &Message::Hello(Hello { tag: Some([1; 32]), ..signer.hello() }));
         signer.take(Input::Chain(ChainUpdate { gapless: false, since_birthday: false, ..tip_at(100) }));
         signer.wallet(coins(&signer));
         assert!(waits(&signer));
@@ -153,8 +202,19 @@ fn sweep(signer: &mut Signer) {
     signer.wallet_at(149, signer.made_by(&sweep, 110));
 }
 
+/// A peer lists its stops: this page, and then an empty one.
+fn lists(signer: &mut Signer, peer: u8, stops: Vec<NamedStop>) {
+    signer.take(Input::PeerUp(MemberIndex(peer)));
+    for stops in [stops, Vec::new()] {
+        let asked = signer.coordinator.facts().question_for(MemberIndex(peer));
+        signer.hear(peer, &Message::Stops(StopsMessage { asked, stops }));
+    }
+}
+
+/// A peer of version 0.3 says whether it would sign.
 fn reports(signer: &mut Signer, peer: u8, trouble: Option<Trouble>) {
     signer.take(Input::PeerUp(MemberIndex(peer)));
+    signer.hear(peer, &Message::Hello(Hello { software: "0.3.0".to_owned(), ..signer.hello() }));
     signer.hear(peer, &Message::Ability(Ability::of(trouble)));
 }
 

@@ -39,7 +39,8 @@ fn the_reason_why_nothing_could_be_drafted_is_shown_until_something_is_approved(
         assert!(blocked.as_ref().is_some_and(|why| why.contains("fee")), "{blocked:?}");
     }
     signer.take_and_sign(Input::Policy(policy()));
-    signer.after(10_000);
+    // Its next turn comes two views later.
+    (0..2).for_each(|_| _ = signer.after(10_000));
     assert_eq!(signer.coordinator.session(&key(&event(1))).unwrap().blocked, None);
 }
 

@@ -121,3 +121,8 @@ impl QuarantineCause {
         self.into()
     }
 }
+
+/// The name with which the reason of an admin command begins.
+pub(crate) fn caller(reason: &str) -> &str {
+    reason.split(':').next().unwrap_or(reason)
+}

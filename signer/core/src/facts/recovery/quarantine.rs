@@ -44,8 +44,8 @@ pub enum Missing {
         /// The request's event key.
         event: EventKey,
     },
-    /// The cancels, vetoes, freezes and timelock that the database may have lost. Either more than n − q other members
-    /// are able to sign, which shows that they have kept theirs, or an administrator confirms the database.
+    /// The cancels, vetoes, freezes and timelock that the database may have lost. Either enough other members that are
+    /// able to sign pass theirs on, or an administrator confirms the database.
     Confirmation,
 }
 

@@ -62,7 +62,10 @@ impl<R: Rules> Coordinator<R> {
     /// Writes the note of an event, which waits for its void if it is cancelled. The repeat of another source's request
     /// does not, because a void invites a new id.
     fn keep_note(&mut self, event: EventKey, mut note: Closed, cancelled: Option<Cancelled>) {
-        note.objection.cancelled = note.objection.cancelled.or(cancelled);
+        if let Some(cancelled) = cancelled.filter(|_| note.objection.cancelled.is_none()) {
+            self.out.note(Note::Cancelled { event, by: cancelled.by.clone() });
+            note.objection.cancelled = Some(cancelled);
+        }
         let is_repeat = note.denial.code == DenialCode::IdOfOtherSource;
         if let Some(cancelled) = note.objection.cancelled.clone().filter(|_| !is_repeat) {
             note.denial = note.objection.denial().unwrap_or(note.denial);
@@ -102,6 +105,11 @@ impl<R: Rules> Coordinator<R> {
             return Err(Ignored::FinalEvent);
         }
         self.reload_event(&event);
+        // Whoever replaces the request must learn the reason of each person, also if another one was first.
+        if self.events.note_later_cancel(event, &by) {
+            self.out.note(Note::Cancelled { event, by });
+            return Ok(());
+        }
         if !self.events.sessions.contains_key(&event) {
             let note = self.archive.closed(&event).ok_or(Ignored::UnknownEvent)?;
             return self.cancel_closed(event, note, by);
@@ -116,8 +124,7 @@ impl<R: Rules> Coordinator<R> {
         if self.events.is_open(&event) || is_repeat && note.objection.cancelled.is_some() {
             return Err(Ignored::Duplicate);
         }
-        self.keep_note(event, note, Some(Cancelled { by: by.clone(), utc: self.setup.now.utc }));
-        self.out.note(Note::Cancelled { event, by });
+        self.keep_note(event, note, Some(Cancelled { by, utc: self.setup.now.utc }));
         Ok(())
     }
 

@@ -31,6 +31,8 @@ pub(crate) struct Events {
     /// Who has cancelled each of the cancelled open events, with or without a session.
     #[readonly]
     pub cancels: BTreeMap<EventKey, String>,
+    /// The names of the other people who have cancelled these events since the start.
+    later_cancels: BTreeMap<EventKey, BTreeSet<String>>,
     /// Open events without an accepted transaction.
     #[readonly]
     pub waiting: Waiting,
@@ -111,6 +113,12 @@ impl Events {
         out.write(Row::objection(&event, &Objection { cancelled: Some(cancelled), ..Objection::default() }));
     }
 
+    /// Notes a cancel of an event that is cancelled already. Returns whether it is the first one of this person.
+    pub(crate) fn note_later_cancel(&mut self, event: EventKey, by: &str) -> bool {
+        self.cancels.get(&event).is_some_and(|first| caller(first) != caller(by))
+            && self.later_cancels.entry(event).or_default().insert(caller(by).to_owned())
+    }
+
     /// Whether members exchange proposals for the event.
     pub(crate) fn is_open(&self, event: &EventKey) -> bool {
         self.sessions.contains_key(event) || self.cancelled.contains_key(event)
@@ -127,6 +135,7 @@ impl Events {
         self.stop_waiting(event);
         self.cancelled.remove(event);
         self.cancels.remove(event);
+        self.later_cancels.remove(event);
         self.sessions.remove(event)
     }
 

@@ -130,3 +130,32 @@ impl History {
         ordered && goes_on && events.into_iter().all(within) && self.ended.iter().all(in_time)
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::tests::kit::{event, recipient};
+
+    #[test]
+    fn one_member_cannot_lower_the_payment_that_the_others_report() {
+        let (event, asked) = (event(1).payment.event, AskHistory { from: 0, to: 1, after: None });
+        let counted = |reports: &[(u64, &str)]| {
+            let (mut histories, by) = (Histories::default(), [0, 1, 2].map(MemberIndex));
+            for (from, (amount, source)) in by.iter().zip(reports) {
+                let (amount, source) = (Sompi(*amount), SourceName((*source).to_owned()));
+                let page = History { asked, upto: None, moved: false, ended: Vec::new() };
+                histories.add_page(
+                    *from,
+                    page,
+                    vec![PastPayment { event, amount, recipient: recipient(1), source }],
+                );
+            }
+            histories.payment_of(&event, &by).map(|payment| (payment.amount.0, payment.source.0))
+        };
+
+        assert_eq!(counted(&[]), None);
+        assert_eq!(counted(&[(90, "desk"), (1, "desk")]), Some((90, "desk".to_owned())));
+        assert_eq!(counted(&[(90, "desk"), (999, "desk"), (90, "desk")]), Some((90, "desk".to_owned())));
+        assert_eq!(counted(&[(90, "desk"), (90, "shop")]), Some((90, String::new())));
+    }
+}

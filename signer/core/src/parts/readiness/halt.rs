@@ -111,8 +111,3 @@ impl Readiness {
 fn between(text: &str) -> String {
     [BETWEEN_REASONS, text, BETWEEN_REASONS].concat()
 }
-
-/// The name with which an order begins.
-fn caller(order: &str) -> &str {
-    order.split(':').next().unwrap_or(order)
-}
