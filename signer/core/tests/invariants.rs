@@ -34,5 +34,5 @@ fn every_invariant_names_tests_that_stand_where_it_says() {
     }
 
     let numbers: Vec<u8> = rows.iter().map(|(number, _)| *number).collect();
-    assert_eq!(numbers, (1..=20).collect::<Vec<u8>>());
+    assert_eq!(numbers, (1..=23).collect::<Vec<u8>>());
 }

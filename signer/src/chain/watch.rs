@@ -68,7 +68,7 @@ pub(super) struct Watch {
     /// The cursor, as a node showed it.
     place: Option<Place>,
     clock: ClockCheck,
-    /// The time of the newest block of the last round that caught up.
+    /// The last time of the chain that the loop was told.
     last_made: Option<UnixSeconds>,
     /// The endpoint of the last round that succeeded, or else the first one.
     in_use: String,
@@ -219,9 +219,9 @@ impl Watch {
         }
         self.coins.check_room(line).await?;
         // The core dates the payments that it reads while it catches up, so it needs the time first.
-        if self.last_made.is_none() && health.synced && shows_time(self.network) {
-            self.tell_time(accepted::place_of(line, beginning::dag_info(line).await?.sink).await?.made)
-                .await?;
+        if self.last_made.is_none() && health.synced {
+            let now = self.time_of_chain(line).await?;
+            self.tell_time(now).await?;
         }
         let next = self.follow(line, &health).await?;
         // A stall counts only after catching up, so that the node's remaining blocks are still read.
@@ -261,9 +261,9 @@ impl Watch {
         Ok(next)
     }
 
-    /// Tells the loop the time of a new block. On a network that mines only on request, the first one may be old.
+    /// Tells the loop the time of the newest block, unless it is the same as before.
     async fn tell_time(&mut self, made: UnixSeconds) -> Result<(), Stop> {
-        if self.last_made.replace(made).map_or(shows_time(self.network), |last| last != made) {
+        if self.last_made.replace(made) != Some(made) {
             self.tell(Input::BlockTime { made, tolerance_seconds: CORRECTED_BEYOND }).await?;
         }
         Ok(())

@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use igra_core::{
-    Coordinator, Family, MessageKind, SessionState, SessionView, To, UnixSeconds,
+    Coordinator, DenialCode, Family, MessageKind, SessionState, SessionView, To, UnixSeconds,
     messages::{Approve, Message, open},
     rules::Rules,
 };
@@ -351,6 +351,11 @@ impl Checks {
         }
     }
 
+    /// Whether a liar has kept a member from learning how an event ended. The member then refuses the event for good.
+    pub fn is_disputed(&self, view: &SessionView) -> bool {
+        !self.liars.is_empty() && view.denial.as_ref().is_some_and(|it| it.code == DenialCode::Disputed)
+    }
+
     /// Events that must end, and that one of these signers knows but does not see ended. `cancelled` are those that must
     /// end on the chain because a quorum has cancelled them.
     pub fn unpaid<'a, R: Rules + 'a>(
@@ -371,7 +376,9 @@ impl Checks {
                     || view.state == SessionState::Expired && view.approvals.iter().all(lies)
             };
             let lapsed = |view: &SessionView| model.may_stay(event) && unbound(view);
-            let open = views.filter(|(_, view)| match cancelled.contains(event) {
+            let open = views.filter(|(_, view)| !self.is_disputed(view)).filter(|(_, view)| match cancelled
+                .contains(event)
+            {
                 true => !matches!(view.state, SessionState::Paid | SessionState::Void),
                 false => !model.may_end_as(event, view.state) && !lapsed(view),
             });

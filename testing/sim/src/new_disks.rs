@@ -1,6 +1,6 @@
 //! Replaces the disks of a quorum one after the other, as a cautious administrator would.
 
-use igra_core::rules::Rules;
+use igra_core::{Missing, rules::Rules};
 use igra_group::MemberIndex;
 use rand::{Rng, seq::SliceRandom};
 
@@ -8,6 +8,7 @@ use crate::{fault::Fault, world::World};
 
 /// A member may not have noticed the loss of its disk before this time has passed.
 const LEAST_PAUSE_MS: u64 = 15_000;
+const PATIENCE_MS: u64 = 30_000;
 /// No run waits longer for the last disk, because a quarantine need not end while members lie.
 const LONGEST_MS: u64 = 150_000;
 
@@ -52,10 +53,7 @@ impl<R: Rules> World<R> {
 
     /// Replaces the next disk, once the member with the last one has left quarantine.
     pub(crate) fn replace_next_disk(&mut self) {
-        let is_back = |member| {
-            self.signers[&member].coordinator.as_ref().is_some_and(|it| it.view().quarantine.is_none())
-        };
-        if self.time < self.new_disks.not_before || !self.new_disks.newest.is_none_or(is_back) {
+        if self.time < self.new_disks.not_before || !self.new_disks.newest.is_none_or(|it| self.is_back(it)) {
             return;
         }
         (self.new_disks.newest, self.new_disks.not_before) =
@@ -65,5 +63,17 @@ impl<R: Rules> World<R> {
             let fault = if self.rng.gen_bool(0.7) { Fault::Emptied } else { Fault::RestoredOld };
             self.goes_back(member, fault);
         }
+    }
+
+    /// Whether a member has left quarantine. Liars can keep it from getting its history, and then its administrator
+    /// brings a file.
+    fn is_back(&mut self, member: MemberIndex) -> bool {
+        let Some(coordinator) = &self.signers[&member].coordinator else { return false };
+        let Some(quarantine) = coordinator.view().quarantine else { return true };
+        let is_late = self.liars.count() > 0 && self.time > self.new_disks.not_before + PATIENCE_MS;
+        if is_late && quarantine.missing.contains(&Missing::History) {
+            self.give_history(member);
+        }
+        false
     }
 }

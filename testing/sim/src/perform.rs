@@ -120,7 +120,10 @@ impl<R: Rules> World<R> {
         self.checks.leaves_quarantine(&self.chain, member, &signer.disk);
         let ended = |event: &EventKey| {
             let session = signer.coordinator.as_ref().and_then(|coordinator| coordinator.session(event));
-            session.is_some_and(|view| matches!(view.state, SessionState::Paid | SessionState::Void))
+            session.is_some_and(|view| {
+                matches!(view.state, SessionState::Paid | SessionState::Void)
+                    || self.checks.is_disputed(&view)
+            })
         };
         let at = self.chain.block(&signer.node_tip).daa;
         if let Some(event) = without_tombstone(&self.chain, &self.group, at, ended) {

@@ -3,18 +3,14 @@
 use borsh::{BorshDeserialize, BorshSerialize};
 use igra_group::{ConfigDigest, MemberIndex};
 use igra_tx::{EventKey, Outpoint, ProposalId, ProposalKind, Signature, TransactionId};
-use schemars::JsonSchema;
-use serde::{Deserialize, Serialize};
 
 use super::{
+    history::{AskHistory, History, PaidHistory},
     kind::MessageKind,
-    paid_history::PaidHistory,
     stops::{AskStops, StopsMessage},
 };
 use crate::values::{AuditHead, Evidence, PolicyDigest, RefusalCode, Ruling, SourceName, UnixSeconds};
 
-/// Maximum number of events in one [`History`]. The others follow page by page.
-pub const MAX_HISTORY_EVENTS: usize = 500;
 /// Maximum number of events in one [`Message::Announces`].
 pub const MAX_ANNOUNCES: usize = 64;
 /// Maximum number of rulings in one [`RulingsMessage`].
@@ -289,31 +285,6 @@ pub struct Body {
     pub proposal: Vec<u8>,
 }
 
-/// Asks which events ended in an interval of the chain that the sender's node did not show.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
-pub struct AskHistory {
-    /// The beginning of the interval, as a DAA score. Both ends are included.
-    pub from: u64,
-    /// The end of the interval.
-    pub to: u64,
-    /// Only events after this one are asked for. None for the first page.
-    pub after: Option<EventKey>,
-}
-
-/// A page of the events that ended in an interval of the chain. A member answers only if its node showed the whole
-/// interval.
-#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
-pub struct History {
-    /// The question that this answers.
-    pub asked: AskHistory,
-    /// The page covers the events up to this one. None if it is the last page.
-    pub upto: Option<EventKey>,
-    /// The group moves to its successor, as far as the sender knows.
-    pub moved: bool,
-    /// In ascending order of events.
-    pub ended: Vec<EndedEvent>,
-}
-
 /// The sender's health, for people. No decision depends on it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Health {
@@ -330,21 +301,6 @@ pub struct Health {
 pub struct Ability {
     /// 0 if it would. Any other number is a reason why not, and a later version may have more reasons.
     pub obstacle: u8,
-}
-
-/// A payment request that was paid or voided.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[derive(Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
-#[serde(rename_all = "camelCase")]
-pub struct EndedEvent {
-    /// The request's event key.
-    pub event: EventKey,
-    /// The transaction that paid or voided the request.
-    pub transaction: TransactionId,
-    /// Whether the request was paid or voided.
-    pub kind: ProposalKind,
-    /// The DAA score of the block that accepted the transaction.
-    pub daa_score: u64,
 }
 
 /// The reason why a body cannot be read.

@@ -15,16 +15,16 @@
 mod added;
 mod body;
 mod envelope;
+mod history;
 mod kind;
-mod paid_history;
 mod stops;
 
 #[allow(deprecated, reason = "the old names are exported")]
 pub use crate::old_names::{MAX_SEALED_BYTES, seal};
 pub use body::*;
 pub use envelope::*;
+pub use history::*;
 pub use kind::*;
-pub use paid_history::*;
 pub use stops::*;
 
 #[cfg(test)]

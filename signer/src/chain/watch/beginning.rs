@@ -4,7 +4,7 @@ use std::time::{Duration, Instant};
 
 use igra_core::{ChainUpdate, UnixSeconds};
 use igra_tx::{kaspa, node::Lag};
-use kaspa_consensus_core::Hash;
+
 use kaspa_grpc_client::GrpcClient;
 use kaspa_rpc_core::{GetBlockDagInfoResponse, api::rpc::RpcApi};
 
@@ -45,7 +45,7 @@ impl Watch {
         }
         let Some((from, born)) = self.skipped.zip(self.born) else {
             let info = dag_info(line).await?;
-            self.await_birthday(line, info.sink).await?;
+            self.await_birthday(line).await?;
             let place = accepted::place_of(line, info.pruning_point_hash).await?;
             let may_skip = !self.has_predecessor && self.is_before_birthday(&place);
             let skips = may_skip && self.coins.are_none(line).await?;
@@ -124,10 +124,17 @@ impl Watch {
         Ok(Next::Now)
     }
 
-    async fn await_birthday(&self, line: &Line, sink: Hash) -> Result<(), NodeError> {
+    /// The time of the newest block. On a network that mines only on request, this machine's clock stands in for it.
+    pub(super) async fn time_of_chain(&self, line: &Line) -> Result<UnixSeconds, NodeError> {
+        if !shows_time(self.network) {
+            return Ok(utc_now());
+        }
+        Ok(accepted::place_of(line, dag_info(line).await?.sink).await?.made)
+    }
+
+    async fn await_birthday(&self, line: &Line) -> Result<(), NodeError> {
         let Some(born) = self.born else { return Ok(()) };
-        let now =
-            if shows_time(self.network) { accepted::place_of(line, sink).await?.made } else { utc_now() };
+        let now = self.time_of_chain(line).await?;
         if birthday::is_before_reading_begins(now, born) {
             let until = time(UnixSeconds(born.0.saturating_sub(birthday::READ_BEFORE)));
             return Err(NodeError::KeyFromFuture { until });
@@ -140,7 +147,7 @@ impl Watch {
     }
 }
 
-pub(super) async fn dag_info(line: &Line) -> Result<GetBlockDagInfoResponse, NodeError> {
+async fn dag_info(line: &Line) -> Result<GetBlockDagInfoResponse, NodeError> {
     let call = |client: GrpcClient| async move { client.get_block_dag_info().await };
     line.ask("get_block_dag_info", LIMIT, call).await
 }

@@ -169,18 +169,31 @@ impl<R: Rules> Coordinator<R> {
     }
 
     fn take_history(&mut self, said: BTreeMap<EndedEvent, Vec<MemberIndex>>, silent: BTreeSet<MemberIndex>) {
+        self.count_payments(&said);
         let (sure, unsure): (Vec<_>, Vec<_>) =
             said.into_iter().partition(|(_, by)| by.len() >= self.setup.believed_from());
         self.gaps.histories.note_taken(silent, sure.len());
-        for (EndedEvent { event, transaction, kind, daa_score }, by) in sure {
-            let payment = self.gaps.histories.payment_of(&event, &by).filter(|_| kind == ProposalKind::Pay);
-            payment.into_iter().for_each(|payment| self.spend_as_told(payment, daa_score));
+        for (EndedEvent { event, transaction, kind, daa_score }, _) in sure {
             self.end(event, kind, transaction, daa_score);
             self.out.note(Note::Final { events: vec![event], transaction });
         }
         for (ended, by) in unsure.into_iter().filter(|(ended, _)| !self.archive.has_ended(&ended.event)) {
             self.events.dispute(ended.event, ended.transaction, &mut self.out);
             self.gaps.histories.note_disputed(&by);
+        }
+    }
+
+    /// Counts each reported payment once, at the DAA score that most members give. A disputed one counts too, or a member
+    /// that leaves it out would make room in the spending limits.
+    fn count_payments(&mut self, said: &BTreeMap<EndedEvent, Vec<MemberIndex>>) {
+        let paid = Vec::from_iter(said.iter().filter(|(ended, _)| ended.kind == ProposalKind::Pay));
+        for reports in paid.chunk_by(|(one, _), (other, _)| one.event == other.event) {
+            let by = Vec::from_iter(reports.iter().flat_map(|(_, by)| by.iter().copied()));
+            let likeliest = reports.iter().map(|(ended, by)| (by.len(), ended.daa_score)).max();
+            let payment = self.gaps.histories.payment_of(&reports[0].0.event, &by);
+            if let Some((payment, (_, daa_score))) = payment.zip(likeliest) {
+                self.spend_as_told(payment, daa_score);
+            }
         }
     }
 
