@@ -7,7 +7,7 @@ pub mod status;
 use std::{collections::BTreeMap, sync::Arc};
 
 use futures::future::join_all;
-use igra_api::RequestJson;
+use igra_api::{RequestJson, SessionState};
 use igra_crds::{MemberSpec, PaymentRequest, Refusal, SignerGroup};
 use k8s_openapi::{api::core::v1::Pod, jiff::Timestamp};
 use kube::{Resource, runtime::controller::Action};
@@ -99,7 +99,8 @@ impl Operator {
                     heard => heard,
                 }
             }
-            Answer::Known(event) => Heard::Known(event),
+            // Another member may know who has stopped a void request.
+            Answer::Known(event) if event.state != SessionState::Void => Heard::Known(event),
             Answer::Denied { refusal, .. } if MALFORMED.contains(&refusal.code.as_str()) => {
                 Heard::Never(refusal)
             }
@@ -140,7 +141,8 @@ impl Members<'_> {
             .unwrap_or_else(|| Answer::Silent("no local member of the group is ready".to_owned()))
     }
 
-    /// Asks all members what they know of a request that sending has not placed. `sent` is the answer to that.
+    /// Asks all members what they know of a request that is void, or that sending has not placed. `sent` is the answer
+    /// to the sending.
     async fn look(&self, body: &RequestJson, sent: Answer) -> Heard {
         let (mut known, mut conflict, mut unconfirmed) = (Vec::new(), None, None);
         let (mut never, mut doubt, mut key) = (None, None, None);
@@ -159,7 +161,10 @@ impl Members<'_> {
                 Answer::Silent(why) => doubt = Some(why),
             }
         }
-        let furthest = known.into_iter().max_by_key(status::progress);
+        if let Answer::Known(event) = &sent {
+            known.push(event.clone());
+        }
+        let furthest = status::furthest(known);
         let is_paid_unconfirmed = unconfirmed.is_some() || matches!(sent, Answer::Unconfirmed { .. });
         let furthest = furthest.filter(|event| event.is_paid() || !is_paid_unconfirmed);
         if let Some(heard) = furthest.map(Heard::Known).or(conflict).or(unconfirmed) {

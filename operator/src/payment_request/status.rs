@@ -4,6 +4,7 @@ use std::{borrow::Cow, time::Duration};
 
 pub use igra_api::EventAnswer as Event;
 use igra_api::SessionState;
+use igra_config::text::visible;
 use igra_crds::{ConditionStatus, ConditionType, PaymentRequest, PaymentRequestStatus, Reason, Refusal};
 use k8s_openapi::jiff::Timestamp;
 use kube::core::error_boundary::InvalidObject;
@@ -30,6 +31,9 @@ const VOID: &str = "void";
 /// Ends the message of a refused request. Earlier versions refused on less evidence and did not write this, so their
 /// refusals are looked at again.
 const FOR_GOOD: &str = "No member can ever pay it";
+
+/// Keeps the message of a void request within the size of a condition.
+const MAX_STOPS_SHOWN: usize = 8;
 
 const SOONEST: Duration = Duration::from_secs(2);
 const LATEST: Duration = Duration::from_secs(300);
@@ -64,13 +68,20 @@ pub enum Heard {
     Nothing(String),
 }
 
-/// Orders the answers of several members.
-pub(crate) fn progress(event: &Event) -> impl Ord + use<> {
-    (
-        matches!(event.state, SessionState::Paid | SessionState::Void),
-        event.is_paid(),
-        event.transaction.is_some(),
-    )
+/// The most advanced of several members' views. It has the stops of all of them, because a new disk has lost its own.
+pub(crate) fn furthest(views: Vec<Event>) -> Option<Event> {
+    let mut stops = Vec::new();
+    for stop in views.iter().flat_map(Event::all_stops) {
+        if !stops.contains(&stop) {
+            stops.push(stop);
+        }
+    }
+    let mut event = views.into_iter().max_by_key(|event| {
+        let is_final = matches!(event.state, SessionState::Paid | SessionState::Void);
+        (is_final, event.is_paid(), event.transaction.is_some())
+    })?;
+    event.stops = Some(stops);
+    Some(event)
 }
 
 /// Builds the status from the old one and the members' answer. A state that is final stays, whatever they answer.
@@ -87,12 +98,7 @@ pub fn status(request: &PaymentRequest, heard: Heard, now: Timestamp) -> Payment
         SETTLED | PAID => {
             (ConditionStatus::True, Reason::Settled, "the recipient has received the funds".to_owned())
         }
-        // Older signers advise any new id.
-        VOID => (
-            ConditionStatus::False,
-            Reason::Void,
-            format!("the request is void, so it can never be paid. {}", replacement_advice(request)),
-        ),
+        VOID => (ConditionStatus::False, Reason::Void, message),
         REFUSED => (ConditionStatus::False, Reason::Refused, message),
         CONFLICT => (ConditionStatus::Unknown, Reason::Conflict, message),
         UNKNOWN | MOVED => (ConditionStatus::Unknown, Reason::NotKnown, message),
@@ -132,7 +138,9 @@ fn next_state(
             // A void goes through the same states as a payment, and must not look like one.
             let is_voiding = known.is_voiding() && known.state != SessionState::Void;
             let state = if is_voiding { VOIDING.to_owned() } else { known.state_name() };
-            let (why, event) = (known.why().to_owned(), Some(known.event.to_string()));
+            // Older signers advise any new id for a void.
+            let why = if state == VOID { void_message(request, &known) } else { visible(known.why()) };
+            let event = Some(known.event.to_string());
             let refusal =
                 known.denial.map(|denial| Refusal { code: denial.code.to_string(), message: why.clone() });
             let transaction = known.transaction.map(|id| id.to_string());
@@ -204,6 +212,23 @@ fn next_state(
             None => (with(PENDING, None), why),
         },
     }
+}
+
+/// Says who has stopped the request, and why. It advises a replacement only if nobody has.
+fn void_message(request: &PaymentRequest, void: &Event) -> String {
+    let stops = Vec::from_iter(void.all_stops().iter().take(MAX_STOPS_SHOWN).map(ToString::to_string));
+    let next = if stops.is_empty() {
+        replacement_advice(request)
+    } else {
+        format!(
+            "It was {}. Do not request the payment again unless whoever stopped it agrees: see `igra why \
+             --key {} {}`",
+            visible(&stops.join(" and ")),
+            void.event,
+            group_flags(request)
+        )
+    };
+    format!("the request is void, so it can never be paid. {next}")
 }
 
 /// Two people who each chose a new id would pay twice.
@@ -368,6 +393,25 @@ mod tests {
             let message = &status.conditions[0].message;
             let command = "igra pay --replaces=rent --source=git --group g --namespace staging ";
             assert!(message.contains(command) && !message.contains("new id"), "{message}");
+        }
+    }
+
+    #[test]
+    fn a_void_that_one_member_shows_as_stopped_keeps_the_reason_and_advises_no_replacement() {
+        let view = |stops: Value| {
+            let event = json!({"event": "ee".repeat(32), "state": VOID, "stops": stops});
+            serde_json::from_value::<Event>(event).unwrap()
+        };
+        let veto = json!([{"kind": "veto", "by": "cy", "reason": "forged\u{202e}"}]);
+        let void = furthest(Vec::from([veto.clone(), veto, json!([])].map(view))).unwrap();
+        let mut request = after(Value::Null, "too_few_approvals");
+
+        for heard in [Heard::Known(void), Heard::Nothing(String::new())] {
+            request.status = Some(status(&request, heard, Timestamp::UNIX_EPOCH));
+
+            let message = &request.status.as_ref().unwrap().conditions[0].message;
+            assert!(message.contains(r#"It was vetoed by cy ("forged\u{202e}"). "#), "{message}");
+            assert!(!message.contains("--replaces"), "{message}");
         }
     }
 
