@@ -118,6 +118,7 @@ impl Pay {
             bail!(refusal);
         }
         if self.manifest {
+            replace::check_originals(&mut payer, &request.id, &mut self.consent).await?;
             return self.print_manifest(&payer, request);
         }
         let signed = payer.source.sign(payer.wallet, request.clone())?;

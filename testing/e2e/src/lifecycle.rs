@@ -93,6 +93,8 @@ async fn requests_are_held_and_cancelled(bank: &Bank<'_>) -> Result<()> {
     bank.refused_to_user(&of_a_bridge, "desk is not among the policy's `administrators`").await?;
     bank.user(&format!("IGRA_HOME=fay {}", cancel(unsent.0))).await?;
     let (landlord, kas) = (&bank.landlord, REPLACEMENT.1);
+    let by_git = format!("igra pay {landlord} {kas} --id {}-replaced --group firm --manifest", unsent.0);
+    bank.refused_to_user(&by_git, "cancelled by fay").await?;
     bank.user(&format!("igra pay {landlord} {kas} --replaces {} --group firm --timeout 4m", mistake.0))
         .await?;
     bank.request_is(STALE.0, "void").await
