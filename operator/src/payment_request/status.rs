@@ -32,6 +32,9 @@ const VOID: &str = "void";
 /// refusals are looked at again.
 const FOR_GOOD: &str = "No member can ever pay it";
 
+/// The codes with which a member refuses a request that a person has stopped.
+const STOPPED: [&str; 2] = ["cancelled", "refused_by_guardian"];
+const ASK_FIRST: &str = "Do not request the payment again unless whoever stopped it agrees";
 /// Keeps the message of a void request within the size of a condition.
 const MAX_STOPS_SHOWN: usize = 8;
 
@@ -157,7 +160,8 @@ fn next_state(
             "the members no longer know the request's transaction: look it up on the chain".to_owned(),
         ),
         Heard::Never(refusal) => {
-            let advice = replacement_advice(request);
+            let is_stopped = STOPPED.contains(&refusal.code.as_str());
+            let advice = if is_stopped { ASK_FIRST.to_owned() } else { replacement_advice(request) };
             let message = format!("{}. {advice}. This request has ended. {FOR_GOOD}", refusal.message);
             (with(REFUSED, Some(refusal)), message)
         }
@@ -221,8 +225,7 @@ fn void_message(request: &PaymentRequest, void: &Event) -> String {
         replacement_advice(request)
     } else {
         format!(
-            "It was {}. Do not request the payment again unless whoever stopped it agrees: see `igra why \
-             --key {} {}`",
+            "It was {}. {ASK_FIRST}: see `igra why --key {} {}`",
             visible(&stops.join(" and ")),
             void.event,
             group_flags(request)
@@ -413,6 +416,16 @@ mod tests {
             assert!(message.contains(r#"It was vetoed by cy ("forged\u{202e}"). "#), "{message}");
             assert!(!message.contains("--replaces"), "{message}");
         }
+    }
+
+    #[test]
+    fn a_cancelled_request_that_no_member_took_advises_no_replacement() {
+        let heard = Heard::Never(Refusal { code: "cancelled".to_owned(), message: String::new() });
+
+        let status = status(&after(Value::Null, "too_few_approvals"), heard, Timestamp::UNIX_EPOCH);
+
+        let message = &status.conditions[0].message;
+        assert!(message.contains(ASK_FIRST) && !message.contains("--replaces"), "{message}");
     }
 
     #[test]
