@@ -37,7 +37,7 @@ async fn play(shell: &Shell<'_>, payee: &str) -> Result<String> {
         spec["destinations"] = json!({"allow": [payee, newcomer]});
     })
     .await?;
-    // Two members are enough to block the payment, and too few to put its void on the chain.
+    // The other members adopt a cancel that two members have, so the request may be void before the disks are lost.
     let key = event_key(Network::Simnet, "desk", "cancelled");
     for member in ["alpha", "beta"] {
         shell
