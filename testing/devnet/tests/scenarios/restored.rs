@@ -91,12 +91,11 @@ async fn a_group_whose_stores_all_went_back_sweeps_and_pays_again_and_nothing_tw
 async fn a_quorum_that_lost_its_stores_does_not_pay_a_cancelled_request() {
     let mut world = World::start(Plan::default()).await;
     let before = world.pay("one", 0).await;
-    let cancel = ["forbid", "--reason", "a mistake", &World::key("two")];
     for signer in &world.fleet.signers {
         // A halted group does not void the request.
         signer.command(&["halt", "--reason", "an incident"]).await.unwrap();
-        signer.command(&cancel).await.unwrap();
     }
+    world.forbid(&EVERYBODY, &World::key("two"), "a mistake").await;
     stop(&mut world, &EVERYBODY).await;
 
     start_on_copies(&mut world, &[0, 1], &[(); 2].map(|()| tempfile::tempdir().unwrap()));
@@ -111,7 +110,7 @@ async fn a_quorum_that_lost_its_stores_does_not_pay_a_cancelled_request() {
     let health = world.fleet.signers[0].api.health().await.unwrap().body.to_string();
     assert!(health.contains("run igra recover"), "{health}");
     for signer in [0, 1] {
-        world.fleet.signers[signer].command(&cancel).await.unwrap();
+        world.forbid(&[signer], &World::key("two"), "a mistake").await;
         world.confirm_records(signer).await;
     }
     let afterwards = world.pay("three", 0).await;

@@ -141,11 +141,11 @@ async fn replace_under_a_second_source(world: &World) {
     let digest = world.until_group(0, |group| group["policyDigest"].is_string()).await["policyDigest"].take();
     world.fleet.change_policy(twin).unwrap();
     let key = EventKey::derive(Network::Simnet, "request", "counter", b"old").to_string();
-    for (at, signer) in world.fleet.signers.iter().enumerate() {
+    for at in [0, 1, 2] {
         world
             .until_group(at, |group| group["policyDigest"].is_string() && group["policyDigest"] != digest)
             .await;
-        signer.command(&["forbid", "--reason", "replaced by old-replaced", &key]).await.unwrap();
+        world.forbid(&[at], &key, "replaced by old-replaced").await;
     }
     for signer in [0, 1, 2] {
         world.until_key(&key, signer, |view| view["state"] == "void").await;
@@ -167,11 +167,8 @@ async fn replace_under_a_second_source(world: &World) {
 /// The request `two` and its first replacement are void, and the second replacement pays 3 KAS.
 async fn follow_the_advice_with_a_member_down(world: &mut World) {
     let ids = ["two", "two-replaced"];
-    for signer in &world.fleet.signers {
-        for id in ids {
-            let reason = format!("replaced by {id}-replaced");
-            signer.command(&["forbid", "--reason", &reason, &World::key(id)]).await.unwrap();
-        }
+    for id in ids {
+        world.forbid(&[0, 1, 2], &World::key(id), &format!("replaced by {id}-replaced")).await;
     }
     for signer in [0, 1, 2] {
         for id in ids {

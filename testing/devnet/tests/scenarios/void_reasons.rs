@@ -33,7 +33,7 @@ async fn a_vetoed_request_is_replaced_only_by_somebody_who_confirms_the_reason()
     assert!(while_held.contains("vetoed by cy") && while_held.contains(FORGED), "{while_held}");
     assert_eq!(world.until("held", 1, |_| true).await["state"], "held");
     // The void of a stored request would come only a minute after its cancel.
-    forbid(&world, "rent", "withdrawn").await;
+    world.forbid(&[0, 1, 2], &World::key("rent"), "withdrawn").await;
     everywhere(&world, "rent", "void").await;
     replace_disk(&mut world, 0).await;
     world.until("rent", 0, |view| view["state"] == "void").await;
@@ -172,13 +172,6 @@ async fn limited() -> World {
 async fn everywhere(world: &World, id: &str, state: &str) {
     for member in 0..3 {
         world.until(id, member, |view| view["state"] == state).await;
-    }
-}
-
-/// A member may have the cancel from its peers already, and then refuses the command.
-async fn forbid(world: &World, id: &str, reason: &str) {
-    for signer in &world.fleet.signers {
-        _ = signer.command(&["forbid", "--reason", reason, &World::key(id)]).await;
     }
 }
 

@@ -288,6 +288,16 @@ impl World {
         shell
     }
 
+    /// Cancels a request at these members. One may have adopted the cancel from its peers already.
+    pub async fn forbid(&self, signers: &[usize], key: &str, reason: &str) {
+        for signer in signers {
+            let told = self.fleet.signers[*signer].command(&["forbid", "--reason", reason, key]).await;
+            if let Err(error) = told {
+                assert!(error.to_string().contains("nothing_to_do"), "{error:#}");
+            }
+        }
+    }
+
     /// Tells a member that has lost records that nothing forbidden is missing, once it waits for nothing else.
     pub async fn confirm_records(&self, signer: usize) {
         let only = serde_json::json!([{"missing": "confirmation"}]);

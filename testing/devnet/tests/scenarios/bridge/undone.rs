@@ -37,9 +37,7 @@ async fn a_new_relay_does_not_deliver_the_copy_of_a_paid_message_that_was_undone
     assert!(log.contains(&format!("under a new id: {undone}.")), "{log}");
     second.process.kill().await.unwrap();
 
-    for signer in &world.fleet.signers {
-        signer.command(&["forbid", "--reason", "a copy", &copy[2..]]).await.unwrap();
-    }
+    world.forbid(&[0, 1, 2], &copy[2..], "a copy").await;
     let flags = format!("--checkpoints node_modules --dismiss {undone} --dismiss {copy}");
     let mut second = Relay::start(&world, &origin, "second", 0, &flags);
     second.await_list(&world, |messages| messages.is_empty(), 2).await;
@@ -54,9 +52,7 @@ async fn a_new_relay_does_not_deliver_the_copy_of_a_paid_message_that_was_undone
     origin.mine(DEPTH).await;
     let second = Relay::start(&world, &origin, "second", 0, &format!("{flags} --dismiss {unsigned}"));
     second.await_metric(&world, r#"igra_relay_messages{state="validators"} 1"#).await;
-    for signer in &world.fleet.signers {
-        signer.command(&["forbid", "--reason", "paid by hand", &unsigned[2..]]).await.unwrap();
-    }
+    world.forbid(&[0, 1, 2], &unsigned[2..], "paid by hand").await;
     second.await_list(&world, |messages| messages.is_empty(), 2).await;
     world.stop().await;
 }
