@@ -110,8 +110,8 @@ impl Stop {
             ),
             (false, false) => {
                 format!(
-                    "the veto or freeze is NOT binding: it is confirmed only by {members}, so the other \
-                     members can still pay"
+                    "the veto or freeze is NOT binding: it is confirmed only by {members}, so the group \
+                     may still pay"
                 )
             }
             (false, true) => "the veto or freeze is NOT binding: no member confirms it".to_owned(),

@@ -190,7 +190,8 @@ async fn rescue(
         );
         let (began, copy) = (time(now()), member.save_latest(folder).await?);
         member.restore(&copy).await?;
-        progress.warn(format!("repeat any `igra halt` since {began}: {name} may lack it"));
+        let lost = if members.len() > 1 { "`igra halt`" } else { "`igra halt` or `igra cancel`" };
+        progress.warn(format!("repeat any {lost} since {began}: {name} may lack it"));
     }
     progress.done("no database is left to move");
     Ok(())

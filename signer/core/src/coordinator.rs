@@ -44,7 +44,7 @@ impl<R: Rules> Coordinator<R> {
     /// Handles one input. The caller makes the step's writes durable, then performs its effects in order, and then
     /// passes the next input.
     pub fn handle(&mut self, now: Now, input: Input) -> Step {
-        self.setup.now = self.clock.correct(now);
+        self.set_time(now, &input);
         let is_tick = matches!(input, Input::Tick);
         let ignored = self.take(input).err();
         self.advance(is_tick);
@@ -68,7 +68,7 @@ impl<R: Rules> Coordinator<R> {
             Input::Wallet(update) => self.on_wallet(update),
             Input::CovenantCoins(coins) => self.chain.set_covenant_coins(coins),
             Input::NodeDown => self.on_node_down(),
-            Input::BlockTime { made, tolerance_seconds } => self.on_block_time(made, tolerance_seconds),
+
             Input::Submitted { transaction, outcome } => self.on_submitted(transaction, outcome)?,
             Input::Policy(policy) => self.on_unsigned_policy(policy)?,
             Input::SignedPolicy { signature, file, stamp, delay, rules } => {
@@ -81,7 +81,7 @@ impl<R: Rules> Coordinator<R> {
             Input::DiskNearlyFull(is_full) => self.peers.own_health.note_disk(is_full),
             Input::MemoryShort(is_short) => self.turns.note_memory(is_short),
             Input::TellHealth => self.tell_health(),
-            Input::Tick => {}
+            Input::Tick | Input::BlockTime { .. } => {}
             // Orders of administrators.
             Input::Halt { reason } => {
                 self.readiness.halt_on_order(reason, self.setup.now.utc, &mut self.out)?
@@ -110,6 +110,7 @@ impl<R: Rules> Coordinator<R> {
             Input::CoinsLost { event, reason } => self.on_coins_lost(event, reason)?,
             Input::EventPaid { event, reason } => self.on_event_paid(event, reason)?,
             Input::Unpaid { source, ids, reason } => self.on_unpaid(source, ids, reason)?,
+            Input::SavedStop { ruling, by } => self.on_saved_stop(ruling, by)?,
         }
         Ok(())
     }

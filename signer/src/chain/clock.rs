@@ -7,9 +7,9 @@ use igra_group::Network;
 
 /// How far the clock may be from the last block, in seconds. The chain makes ten blocks a second.
 pub const CLOCK_TOLERANCE: u64 = 60;
-/// The core uses the time of the chain in place of a clock that is further off, in seconds. Kaspa lets a miner date a
-/// block up to 132 seconds ahead.
-pub(super) const CORRECTED_BEYOND: u64 = 300;
+/// The core does not use a clock that is further from the last block, in seconds. A node calls itself synced while its last
+/// block is up to eleven minutes old.
+pub(super) const CORRECTED_BEYOND: u64 = 900;
 
 /// For so long the difference has to stay the same before it counts as the clock's fault.
 const STEADY_FOR: Duration = Duration::from_secs(300);

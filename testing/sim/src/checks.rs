@@ -51,6 +51,8 @@ pub(crate) struct Checks {
     pub went_back: BTreeSet<MemberIndex>,
     /// Members whose node showed false coins.
     pub misled: BTreeSet<MemberIndex>,
+    /// A running member has entered quarantine.
+    pub had_quarantine: bool,
 }
 
 impl Checks {
@@ -352,7 +354,7 @@ impl Checks {
     }
 
     /// Whether a liar has kept a member from learning how an event ended. The member then refuses the event for good.
-    pub fn is_disputed(&self, view: &SessionView) -> bool {
+    fn is_disputed(&self, view: &SessionView) -> bool {
         !self.liars.is_empty() && view.denial.as_ref().is_some_and(|it| it.code == DenialCode::Disputed)
     }
 

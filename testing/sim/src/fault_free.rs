@@ -165,14 +165,22 @@ impl<R: Rules> World<R> {
     }
 
     fn tell_how_all_stand(&mut self, open: &[(MemberIndex, Box<SessionView>)]) {
-        for (member, SessionView { event, state, denial, blocked, approvals, refusals, .. }) in
-            open.iter().map(|(member, view)| (member, &**view))
+        let events: BTreeSet<EventKey> = open.iter().map(|(_, view)| view.event).collect();
+        let views = self.signers.iter().flat_map(|(member, signer)| {
+            events.iter().filter_map(|event| Some((*member, signer.coordinator.as_ref()?.session(event)?)))
+        });
+        for (
+            member,
+            SessionView {
+                event, state, denial, blocked, shortage, told_otherwise, approvals, refusals, ..
+            },
+        ) in Vec::from_iter(views)
         {
             let denial = denial.as_ref().map(|denial| denial.code);
-            self.tell(name(*member), |_| {
+            self.tell(name(member), |_| {
                 format!(
-                    "has event {event} {state:?}, denied {denial:?}, blocked {blocked:?}, approved by {approvals:?}, \
-                     refused by {refusals:?}"
+                    "has event {event} {state:?}, denied {denial:?}, blocked {blocked:?}, short of {shortage:?}, \
+                     told otherwise {told_otherwise:?}, approved by {approvals:?}, refused by {refusals:?}"
                 )
             });
         }
@@ -182,8 +190,12 @@ impl<R: Rules> World<R> {
             };
             self.tell(name(member), |_| {
                 format!(
-                    "is in view {}, sees {} coins, serves {:?}, in quarantine: {:?}",
-                    view.view, view.coins, view.tags, view.quarantine
+                    "is in view {}, sees {} coins and the members {:?}, serves {:?}, in quarantine: {:?}",
+                    view.view,
+                    view.coins,
+                    Vec::from_iter(view.members.iter().map(|it| (it.up, it.trouble))),
+                    view.tags,
+                    view.quarantine
                 )
             });
         }

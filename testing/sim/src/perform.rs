@@ -109,6 +109,7 @@ impl<R: Rules> World<R> {
                 }
                 Note::Approved { kind, .. } => self.checks.pays_no_more(&self.chain, member, *kind),
                 Note::QuarantineLeft => self.leaves_quarantine(member),
+                Note::Quarantined { .. } => self.checks.had_quarantine = true,
                 Note::TagDrawn { tag } => self.checks.own.announced(Some(*tag.as_bytes())),
                 _other => {}
             }
@@ -120,10 +121,11 @@ impl<R: Rules> World<R> {
         self.checks.leaves_quarantine(&self.chain, member, &signer.disk);
         let ended = |event: &EventKey| {
             let session = signer.coordinator.as_ref().and_then(|coordinator| coordinator.session(event));
-            session.is_some_and(|view| {
-                matches!(view.state, SessionState::Paid | SessionState::Void)
-                    || self.checks.is_disputed(&view)
-            })
+            // A liar can keep a member from learning how an event ended. Its history then lists the event as disputed.
+            let is_listed =
+                |it: &Coordinator<R>| it.ended_events(None, 1_000).iter().any(|ended| ended.event == *event);
+            session.is_some_and(|view| matches!(view.state, SessionState::Paid | SessionState::Void))
+                || self.liars.count() > 0 && signer.coordinator.as_ref().is_some_and(is_listed)
         };
         let at = self.chain.block(&signer.node_tip).daa;
         if let Some(event) = without_tombstone(&self.chain, &self.group, at, ended) {

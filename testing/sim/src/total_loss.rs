@@ -83,7 +83,7 @@ impl<R: Rules> World<R> {
     /// Lets the peers report their health to a member that waits only for a confirmation. If that is not enough, its
     /// administrator gives one.
     pub(crate) fn confirm_stores(&mut self) {
-        if self.checks.went_back.is_empty() && self.scenario.faulty.is_empty() {
+        if self.checks.went_back.is_empty() && !self.checks.had_quarantine {
             return;
         }
         for member in self.members() {

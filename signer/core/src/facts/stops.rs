@@ -89,9 +89,9 @@ impl<'a, R: Rules> Facts<'a, R> {
         }
     }
 
-    /// How many peers must name a stop that does not prove itself. Outside quarantine it takes at least two, so that the
-    /// administrator of one member cannot void a request.
+    /// How many peers must name a stop that does not prove itself. It takes at least two, so that the administrator of one
+    /// member cannot void a request, unless this member may have lost its own stops.
     pub(crate) fn peers_for_adoption(&self) -> usize {
-        (self.setup.may_lie() + 1).max(if self.readiness.quarantine.is_some() { 1 } else { 2 })
+        (self.setup.may_lie() + 1).max(if self.readiness.prohibitions == Prohibitions::Kept { 2 } else { 1 })
     }
 }

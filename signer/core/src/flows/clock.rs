@@ -1,4 +1,4 @@
-//! Takes the time of the chain, and corrects what a wrong wall clock has dated before that time was known.
+//! Sets the time of each input, and corrects the dates that events got before the wall clock agreed with the chain.
 
 use crate::{
     coordinator::Coordinator,
@@ -7,14 +7,17 @@ use crate::{
 };
 
 impl<R: Rules> Coordinator<R> {
-    pub(crate) fn on_block_time(&mut self, made: UnixSeconds, tolerance_seconds: u64) {
-        if !R::holds(Rule::ChainTime) {
-            return;
+    /// Sets the time by which an input is judged. A block's time counts for its own input already.
+    pub(crate) fn set_time(&mut self, now: Now, input: &Input) {
+        if let Input::BlockTime { made, tolerance_seconds } = input
+            && R::holds(Rule::ChainTime)
+        {
+            self.clock.note_block(*made, *tolerance_seconds, now.monotonic);
         }
         let was_checked = self.clock.is_checked();
-        self.clock.note_block(made, tolerance_seconds, self.setup.now.monotonic);
-        self.setup.now = self.clock.correct(self.setup.now);
-        if !was_checked {
+        self.clock.note_wall_clock(now);
+        self.setup.now = self.clock.correct(now);
+        if self.clock.is_checked() && !was_checked {
             self.correct_dates();
         }
     }

@@ -122,6 +122,7 @@ impl<R: Rules> Coordinator<R> {
 
     fn take_policy(&mut self, policy: Policy) {
         self.policy.replace(policy);
+        self.peers.forget_all_stops();
         self.turns.try_coins_again();
         self.follow_policy();
         self.events.proofs.policy_changed(self.setup.now.monotonic);

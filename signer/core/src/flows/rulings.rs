@@ -4,6 +4,8 @@
 
 use std::sync::Arc;
 
+use igra_group::{Approver, ApproverScheme};
+
 use crate::{
     coordinator::Coordinator,
     parts::{events::Stage, rulings::RulingId},
@@ -102,14 +104,45 @@ impl<R: Rules> Coordinator<R> {
         }
     }
 
-    /// Records the names that the policy has for the keys of stops. A guardian may have been renamed, and earlier
-    /// releases stored no names.
+    /// Records the present name of each stop's guardian. Earlier releases stored no names. A name that has left the
+    /// guardians is forgotten, so that a thief's stops do not return with it.
     pub(crate) fn keep_guardian_names(&mut self) {
+        let guardians = &self.policy.rules.restrictions.guardians;
         for id in Vec::from_iter(self.rulings.stops.keys().cloned()) {
-            if let Some(guardian) = self.policy.both().find_map(|policy| policy.guardian(&id.public_key)) {
-                self.rulings.name(&id, &guardian.name, &mut self.out);
+            let by_key = self.policy.both().find_map(|policy| policy.guardian(&id.public_key));
+            let name = by_key.map(|guardian| &guardian.name).or(self.rulings.guardians.get(&id));
+            match name.filter(|name| guardians.contains(name)).cloned() {
+                Some(name) => self.rulings.name(&id, &name, &mut self.out),
+                // A member that has just started may still get the policy of its owners.
+                None if self.readiness.owned.is_some() && !self.readiness.has_read_policy() => {}
+                None => self.rulings.forget_name(&id, &mut self.out),
             }
         }
+    }
+
+    pub(crate) fn on_saved_stop(&mut self, ruling: Ruling, by: String) -> Result<(), Ignored> {
+        let (group, restrictions) = (self.setup.group.id(), &self.policy.rules.restrictions);
+        let id = RulingId::of(&ruling, group);
+        let is_signed = [ApproverScheme::Schnorr, ApproverScheme::Ed25519].into_iter().any(|scheme| {
+            ruling.is_signed_by(
+                &Approver { name: by.clone(), scheme, public_key: id.public_key.clone() },
+                group,
+            )
+        });
+        let objections = [
+            (!(ruling.says.is_stop() && ruling.may_be_valid() && is_signed), Ignored::VerifyFailed),
+            (!restrictions.guardians.contains(&by), Ignored::UnknownPerson),
+            (restrictions.lifted.contains(&id.hash), Ignored::Lifted),
+            (id.event.is_some_and(|event| self.facts().has_ended(&event)), Ignored::FinalEvent),
+            (
+                self.rulings.all.contains_key(&id) && self.facts().guardian_of(&id).is_some(),
+                Ignored::Duplicate,
+            ),
+        ];
+        objections.into_iter().find(|(holds, _)| *holds).map_or(Ok(()), |(_, why)| Err(why))?;
+        self.store_ruling(&id, ruling, by);
+        self.tell_rulings(To::All, vec![id]);
+        Ok(())
     }
 
     /// Deletes a stop of the same guardian that is not in force, if there is no room. There is always room for a freeze.

@@ -95,7 +95,11 @@ impl<R: Rules> Coordinator<R> {
         }
         let most_named = named.iter().max_by_key(|one| named.iter().filter(|other| other == one).count());
         match most_named.map_or(&stop, |stop| *stop).clone() {
-            NamedStop::Cancel { event, by } => _ = self.on_forbid(event, by),
+            NamedStop::Cancel { event, by } => {
+                if self.on_forbid(event, by).is_ok() {
+                    self.events.note_adopted(event);
+                }
+            }
             NamedStop::Guardian { ruling, by } => {
                 self.store_ruling(&RulingId::of(&ruling, self.setup.group.id()), ruling, by)
             }

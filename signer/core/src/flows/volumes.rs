@@ -77,7 +77,8 @@ impl<R: Rules> Coordinator<R> {
     fn write_spent(&mut self, event: EventKey, entry: VolumeEntry, daa_score: u64) {
         // The block may be read long after it was made. If the node lags, its payments count for longer.
         let age = self.chain.tip_daa.saturating_sub(daa_score) / DAA_PER_SECOND;
-        let state = VolumeState::Spent { at: UnixSeconds(self.setup.now.utc.0.saturating_sub(age)) };
+        let state =
+            VolumeState::Spent { at: UnixSeconds(self.clock.date(self.setup.now).0.saturating_sub(age)) };
         self.policy.spend(event, VolumeEntry { state, ..entry }, daa_score, &mut self.archive, &mut self.out);
     }
 }

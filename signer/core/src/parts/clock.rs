@@ -1,47 +1,73 @@
-//! Checks the wall clock against the time of the chain, so that a clock step ends no wait, renews no spending limit,
-//! and lets no request expire.
+//! Checks the wall clock against the time of the chain and the monotonic clock, so that neither a clock step nor a Kaspa
+//! node alone can end a wait, renew a spending limit, or let a request expire.
 
 use crate::prelude::*;
 
-// A miner may date a block too early, so the latest time of one or two such periods counts. Older ones are dropped,
-// because the monotonic clock drifts.
-const PERIOD: Millis = Millis(300_000);
+// The clocks count whole seconds, and do not tick together. A larger difference is a step.
+const ROUNDING_SECONDS: u64 = 2;
 
-/// The time of the chain. Between blocks, and while the node is down, it follows the monotonic clock.
+/// The last times that the chain and a trusted wall clock have shown. Both continue with the monotonic clock.
 #[derive(Clone, Copy, Debug, Default)]
 pub(crate) struct Clock {
-    /// The number of the period in which the last block time came.
-    period: u64,
-    /// The time of the chain at which the monotonic clock showed zero, by that period and by the one before it.
-    starts: [Option<UnixSeconds>; 2],
+    block: Option<Now>,
+    /// None until the wall clock has first agreed with the chain.
+    trusted: Option<Now>,
     tolerance_seconds: u64,
 }
 
 impl Clock {
-    pub(crate) fn note_block(&mut self, made: UnixSeconds, tolerance_seconds: u64, now: Millis) {
-        let period = now.0 / PERIOD.0;
-        if period != self.period {
-            self.starts = [None, self.starts[0].filter(|_| period == self.period + 1)];
+    pub(crate) fn note_block(&mut self, made: UnixSeconds, tolerance_seconds: u64, monotonic: Millis) {
+        (self.block, self.tolerance_seconds) = (Some(Now { monotonic, utc: made }), tolerance_seconds);
+    }
+
+    pub(crate) fn note_wall_clock(&mut self, now: Now) {
+        if self.is_right(now) {
+            self.trusted = Some(now);
         }
-        self.starts[0] = self.starts[0].max(Some(UnixSeconds(made.0.saturating_sub(now.0 / 1_000))));
-        (self.period, self.tolerance_seconds) = (period, tolerance_seconds);
     }
 
-    /// Whether the node has shown the time of the chain since the start.
+    /// Whether the wall clock has agreed with the chain since the start.
     pub(crate) fn is_checked(&self) -> bool {
-        self.starts[0].is_some()
+        self.trusted.is_some()
     }
 
-    /// Replaces the wall clock by the time of the chain, if the two disagree.
+    /// The time by which waits, windows and deadlines end. If the wall clock and the chain have never agreed, it is the
+    /// earlier of the two.
     pub(crate) fn correct(&self, now: Now) -> Now {
-        let Some(start) = self.starts[0].max(self.starts[1]) else { return now };
-        let by_chain = UnixSeconds(start.0.saturating_add(now.monotonic.0 / 1_000));
-        if self.agree(now.utc, by_chain) { now } else { Now { utc: by_chain, ..now } }
+        let earlier = || continued(self.block, now).map_or(now.utc, |chain| chain.min(now.utc));
+        if self.is_right(now) {
+            now
+        } else {
+            Now { utc: continued(self.trusted, now).unwrap_or_else(earlier), ..now }
+        }
+    }
+
+    /// The date of a new request or payment, at a corrected time. A wall clock that has been behind since the start must not
+    /// give a date that lies in the past once the clock is set right.
+    pub(crate) fn date(&self, now: Now) -> UnixSeconds {
+        continued(self.block, now).filter(|_| !self.is_checked()).unwrap_or(now.utc)
     }
 
     pub(crate) fn agree(&self, one: UnixSeconds, other: UnixSeconds) -> bool {
         one.0.abs_diff(other.0) <= self.tolerance_seconds
     }
+
+    /// Whether the wall clock agrees with the chain. A step counts only if it brings the two closer.
+    fn is_right(&self, now: Now) -> bool {
+        let Some(chain) = continued(self.block, now).filter(|chain| self.agree(now.utc, *chain)) else {
+            return false;
+        };
+        continued(self.trusted, now).is_none_or(|before| {
+            now.utc.0.abs_diff(before.0) <= ROUNDING_SECONDS
+                || now.utc.0.abs_diff(chain.0) < before.0.abs_diff(chain.0)
+        })
+    }
+}
+
+/// The time that a clock would show now, if it had kept pace with the monotonic one.
+fn continued(then: Option<Now>, now: Now) -> Option<UnixSeconds> {
+    let Now { monotonic, utc } = then?;
+    Some(UnixSeconds(utc.0.saturating_add(now.monotonic.0.saturating_sub(monotonic.0) / 1_000)))
 }
 
 #[cfg(test)]
@@ -49,43 +75,46 @@ mod tests {
     use super::*;
 
     const NOON: u64 = 1_800_000_000;
+    const DAY: u64 = 86_400;
 
-    fn shown(clock: &Clock, after_seconds: u64, wall: u64) -> u64 {
-        clock.correct(Now { monotonic: Millis(after_seconds * 1_000), utc: UnixSeconds(wall) }).utc.0
-    }
-
-    fn after_blocks(blocks: &[(u64, u64)]) -> Clock {
-        let mut clock = Clock::default();
-        blocks.iter().for_each(|(at, made)| clock.note_block(UnixSeconds(*made), 300, Millis(at * 1_000)));
-        clock
-    }
-
-    #[test]
-    fn the_wall_clock_counts_until_it_disagrees_with_the_chain_in_either_direction() {
-        let clock = after_blocks(&[(0, NOON)]);
-
-        assert_eq!(shown(&Clock::default(), 10, 7), 7);
-        assert_eq!(shown(&clock, 10, NOON + 310), NOON + 310);
-        assert_eq!(shown(&clock, 10, NOON + 311), NOON + 10);
-        assert_eq!(shown(&clock, 10, NOON - 291), NOON + 10);
+    /// The corrected time and the date after some moments. Each has its second, the newest block and the wall clock.
+    fn after(moments: &[(u64, u64, u64)]) -> (u64, u64) {
+        let (mut clock, mut now) = (Clock::default(), Now::default());
+        for (second, made, wall) in moments {
+            now = Now { monotonic: Millis(second * 1_000), utc: UnixSeconds(*wall) };
+            clock.note_block(UnixSeconds(*made), 900, now.monotonic);
+            clock.note_wall_clock(now);
+        }
+        (clock.correct(now).utc.0, clock.date(clock.correct(now)).0)
     }
 
     #[test]
-    fn time_passes_while_the_node_is_down() {
-        assert_eq!(shown(&after_blocks(&[(0, NOON)]), 86_400, u64::MAX), NOON + 86_400);
+    fn a_step_of_the_wall_clock_or_of_the_chain_alone_changes_nothing() {
+        for wrong in [0, NOON - DAY, NOON - 600, NOON + 600, NOON + DAY, u64::MAX] {
+            assert_eq!(after(&[(0, NOON, NOON), (10, NOON + 10, wrong)]), (NOON + 10, NOON + 10), "{wrong}");
+            assert_eq!(after(&[(0, NOON, NOON), (10, wrong, NOON + 10)]), (NOON + 10, NOON + 10), "{wrong}");
+        }
     }
 
     #[test]
-    fn a_block_that_is_dated_too_early_does_not_set_the_clock_back() {
-        let clock = after_blocks(&[(299, NOON), (301, NOON - 1_300)]);
-
-        assert_eq!(shown(&clock, 301, 0), NOON + 2);
+    fn a_step_counts_if_the_chain_confirms_it() {
+        assert_eq!(
+            after(&[(0, NOON, NOON), (10, NOON + DAY, NOON + DAY)]).0,
+            NOON + DAY,
+            "after a suspension"
+        );
+        assert_eq!(after(&[(0, NOON, NOON - 600), (10, NOON + 10, NOON + 10)]).0, NOON + 10, "after NTP");
     }
 
     #[test]
-    fn a_time_that_no_later_block_confirms_is_forgotten() {
-        let clock = after_blocks(&[(0, NOON + 86_400), (300, NOON + 300), (600, NOON + 600)]);
+    fn a_node_that_lags_at_the_start_does_not_set_the_clock_back() {
+        assert_eq!(after(&[(0, NOON - 660, NOON)]), (NOON, NOON));
+    }
 
-        assert_eq!(shown(&clock, 600, NOON + 601), NOON + 601);
+    #[test]
+    fn clocks_that_have_never_agreed_end_nothing_early() {
+        assert_eq!(after(&[(0, NOON, NOON + DAY)]), (NOON, NOON));
+        assert_eq!(after(&[(0, NOON, NOON - DAY)]), (NOON - DAY, NOON));
+        assert_eq!(after(&[(0, NOON + DAY, NOON)]), (NOON, NOON + DAY));
     }
 }

@@ -250,4 +250,11 @@ pub enum Input {
         /// A wall clock that is further from the time of the chain counts as wrong, and is not used.
         tolerance_seconds: u64,
     },
+    /// An administrator vouches that a veto or freeze from a backup was signed with a guardian's former key.
+    SavedStop {
+        /// The veto or freeze.
+        ruling: crate::values::Ruling,
+        /// The guardian's name.
+        by: String,
+    },
 }

@@ -32,6 +32,7 @@ fn a_request_that_came_before_the_first_block_gets_the_date_of_the_chain() {
 
         show_time(&mut signer, behind);
         signer.now.utc = true_time;
+        signer.after(0);
         signer.restart_under(signer.coordinator.policy.rules.clone(), StoreWarnings::default());
 
         assert_eq!(signer.coordinator.session(&key(&event(1))).unwrap().first_seen, Some(true_time));

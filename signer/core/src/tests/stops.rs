@@ -141,7 +141,37 @@ fn invariant_22_a_stop_outlasts_its_guardians_key_until_the_name_leaves_the_guar
         without.restrictions.guardians.retain(|name| name != "anna");
         signer.take(Input::Policy(without));
         assert_eq!(stopped_as(&signer, 1), None);
+
+        signer.take(Input::Policy(with_new_key()));
+        assert_eq!(stopped_as(&signer, 1), None, "the stop does not return with the name");
     }
+}
+
+#[test]
+fn an_administrator_brings_back_the_stop_of_a_replaced_key_only_for_a_guardian() {
+    let mut signer = Signer::with_policy(1, Q2, with_new_key());
+    let ruling = stop(&signer, "anna", None);
+    let forged = crate::Ruling { signature: [1; 64], ..ruling.clone() };
+    let mut saved = |ruling: &crate::Ruling, by: &str| {
+        signer.take(Input::SavedStop { ruling: ruling.clone(), by: by.to_owned() }).ignored()
+    };
+
+    assert_eq!(saved(&forged, "anna"), Some(Ignored::VerifyFailed));
+    assert_eq!(saved(&ruling, "stranger"), Some(Ignored::UnknownPerson));
+    assert_eq!([saved(&ruling, "anna"), saved(&ruling, "anna")], [None, Some(Ignored::Duplicate)]);
+    assert_eq!(stopped_as(&signer, 1), Some(DenialCode::Frozen));
+}
+
+#[test]
+fn a_cancel_that_the_peers_have_brought_first_is_still_accepted_once() {
+    let mut signer = Signer::new(1, Q2);
+    [0, 2]
+        .into_iter()
+        .for_each(|peer| _ = signer.hear(peer, &named([NamedStop::cancel(key(&event(1)), "anna")])));
+
+    let answers = [(); 2].map(|()| signer.take(cancel(1, "anna")).ignored());
+
+    assert_eq!(answers, [None, Some(Ignored::Duplicate)]);
 }
 
 #[test]

@@ -72,7 +72,7 @@ impl<R: Rules> Coordinator<R> {
         if note.is_some() {
             self.out.write(self.archive.keep(Row::forget_closed(&key)));
         }
-        let mut dates = Dates::of_unknown(note.as_ref(), self.setup.now.utc);
+        let mut dates = Dates::of_unknown(note.as_ref(), self.clock.date(self.setup.now));
         dates.deadline = dates.deadline.or_else(|| self.facts().deadline_by_peers(&key));
         let record =
             EventRecord { deadline: self.facts().deadline_of(&event, dates), event, seen: dates.seen };

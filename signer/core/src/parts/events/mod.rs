@@ -33,6 +33,8 @@ pub(crate) struct Events {
     pub cancels: BTreeMap<EventKey, String>,
     /// The names of the other people who have cancelled these events since the start.
     later_cancels: BTreeMap<EventKey, BTreeSet<String>>,
+    /// The cancels that came from peers since the start, until somebody sends one to this member too.
+    adopted: BTreeSet<EventKey>,
     /// Open events without an accepted transaction.
     #[readonly]
     pub waiting: Waiting,
@@ -113,10 +115,15 @@ impl Events {
         out.write(Row::objection(&event, &Objection { cancelled: Some(cancelled), ..Objection::default() }));
     }
 
-    /// Notes a cancel of an event that is cancelled already. Returns whether it is the first one of this person.
+    /// Notes a cancel of an event that is cancelled already. Returns whether it is this person's first one at this member.
     pub(crate) fn note_later_cancel(&mut self, event: EventKey, by: &str) -> bool {
-        self.cancels.get(&event).is_some_and(|first| caller(first) != caller(by))
-            && self.later_cancels.entry(event).or_default().insert(caller(by).to_owned())
+        let is_new_person = self.cancels.get(&event).is_some_and(|first| caller(first) != caller(by))
+            && self.later_cancels.entry(event).or_default().insert(caller(by).to_owned());
+        self.adopted.remove(&event) || is_new_person
+    }
+
+    pub(crate) fn note_adopted(&mut self, event: EventKey) {
+        self.adopted.extend(self.cancels.contains_key(&event).then_some(event));
     }
 
     /// Whether members exchange proposals for the event.
@@ -136,6 +143,7 @@ impl Events {
         self.cancelled.remove(event);
         self.cancels.remove(event);
         self.later_cancels.remove(event);
+        self.adopted.remove(event);
         self.sessions.remove(event)
     }
 

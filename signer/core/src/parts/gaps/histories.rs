@@ -78,15 +78,21 @@ impl Histories {
     }
 
     /// The payment of an event that most of these members report, or else the largest one. Its source counts only if
-    /// they agree on it, because a payment without a source counts against the limit of every source.
+    /// they agree on it, because a payment without a source counts against the limit of every source. Its
+    /// recipient needs a majority, because a payment to the reserve counts against none.
     pub(crate) fn payment_of(&self, event: &EventKey, by: &[MemberIndex]) -> Option<PastPayment> {
         let told = || by.iter().filter_map(|member| self.payments.get(member)?.get(event));
         let votes = |one: &PastPayment| {
             told().filter(|other| (other.amount, &other.recipient) == (one.amount, &one.recipient)).count()
         };
         let payment = told().max_by_key(|payment| (votes(payment), payment.amount))?.clone();
+        let same_recipient = told().filter(|other| other.recipient == payment.recipient).count();
+        let is_sure = 2 * same_recipient > told().count();
+        let recipient =
+            if is_sure { payment.recipient.clone() } else { Script { version: 0, bytes: Vec::new() } };
         let agree = told().all(|other| other.source == payment.source);
-        Some(if agree { payment } else { PastPayment { source: UNKNOWN_SOURCE, ..payment } })
+        let source = if agree { payment.source.clone() } else { UNKNOWN_SOURCE };
+        Some(PastPayment { recipient, source, ..payment })
     }
 
     /// Forgets the pages, so that all members are asked for them again.

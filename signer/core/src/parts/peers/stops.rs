@@ -47,6 +47,11 @@ impl Peers {
         self.known.values_mut().for_each(|peer| _ = peer.stops.unadopted.remove(key));
     }
 
+    /// Begins anew, because under another policy the peers may have other stops.
+    pub(crate) fn forget_all_stops(&mut self) {
+        self.known.values_mut().for_each(|peer| peer.stops = PeerStops::default());
+    }
+
     pub(crate) fn note_page_of_stops(&mut self, from: MemberIndex, asked: AskStops, last: Option<StopKey>) {
         self.peer(from).stops.answered = Some((asked, last));
     }

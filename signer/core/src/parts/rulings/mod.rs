@@ -72,9 +72,13 @@ impl Rulings {
 
     pub(crate) fn remove(&mut self, id: &RulingId, out: &mut Out) {
         self.stops.remove(id);
-        let Some(ruling) = self.all.remove(id) else { return };
-        out.write(Row::forget_ruling(&ruling));
-        out.write_all(self.guardians.remove(id).map(|_| Row::forget_guardian(&ruling_hash(&ruling))));
+        self.forget_name(id, out);
+        out.write_all(self.all.remove(id).as_ref().map(Row::forget_ruling));
+    }
+
+    pub(crate) fn forget_name(&mut self, id: &RulingId, out: &mut Out) {
+        let named = self.guardians.remove(id).and(self.all.get(id));
+        out.write_all(named.map(|ruling| Row::forget_guardian(&ruling_hash(ruling))));
     }
 
     /// Records the name of a stop's guardian.
