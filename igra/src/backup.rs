@@ -12,7 +12,13 @@ pub use hold::{AwaitedPolicy, Hold};
 pub use place::{Place, bucket_of};
 pub use saved::{About, Damaged, Followed, Saved};
 
-/// Whether a member refused a saved stop because the policy has lifted it or dropped its guardian, or the payment has ended.
+/// Whether a member refused a saved stop because the policy has lifted it, the payment has ended, or the group has moved.
 pub fn is_needless_stop(refused: &igra_api::Refusal) -> bool {
-    [403, 409, 410].contains(&refused.status) && !refused.is_because(&igra_core::Ignored::TooMany)
+    [409, 410].contains(&refused.status) && !refused.is_because(&igra_core::Ignored::TooMany)
+}
+
+/// Whether a member refused a saved stop because its key is no guardian's. The stop is still in force if the guardian has
+/// a new key under the same name.
+pub fn is_unknown_key(refused: &igra_api::Refusal) -> bool {
+    refused.status == 403
 }

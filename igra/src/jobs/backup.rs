@@ -24,7 +24,10 @@ use self::{
     source::{Files, Source},
 };
 use crate::{
-    backup::{About, Damaged, History, Hold, Place, Saved, history, hold, is_needless_stop, place, saved},
+    backup::{
+        About, Damaged, History, Hold, Place, Saved, history, hold, is_needless_stop, is_unknown_key, place,
+        saved,
+    },
     cluster::{ClusterFlags, GroupName},
     connect::{Signer, group_view},
     members::trust::members_needed,
@@ -126,7 +129,10 @@ impl Job {
         let before = earlier.as_ref().map(|it| &it.about);
         if let Some(before) = before {
             let deliveries = signers.iter_mut().zip(&views);
-            join_all(deliveries.map(|(signer, view)| deliver(&before.stops, signer, view, progress))).await;
+            join_all(
+                deliveries.map(|(signer, view)| deliver(&before.stops, &policy, signer, view, progress)),
+            )
+            .await;
         }
         let all_look_new = views.iter().all(loss::awaits_recovery);
         // Declared backups start by themselves wherever the SignerGroup is applied.
@@ -261,13 +267,28 @@ fn surplus(
 }
 
 /// Gives a member the saved stops that it lacks. It refuses those that its policy has lifted.
-async fn deliver(saved: &[StopView], signer: &mut Signer, view: &GroupAnswer, progress: &Progress) {
+async fn deliver(
+    saved: &[StopView],
+    policy: &Value,
+    signer: &mut Signer,
+    view: &GroupAnswer,
+    progress: &Progress,
+) {
     for stop in saved.iter().filter(|stop| view.stops.iter().all(|known| known.hash != stop.hash)) {
         let sent = signer.call(routes::RULE, &stop.ruling).await;
         let (member, hash) = (&signer.member, stop.hash);
         match sent {
             Ok(_) => progress.done(format!("sent the saved veto or freeze {hash} to {member}")),
             Err(error) if error.downcast_ref().is_some_and(is_needless_stop) => {}
+            Err(error) if error.downcast_ref().is_some_and(is_unknown_key) && !holds(stop, policy) => {}
+            // Only an administrator may vouch for a replaced key. The new backup keeps the stop.
+            Err(error) if error.downcast_ref().is_some_and(is_unknown_key) => {
+                progress.warn(format!(
+                    "{member} lacks the saved veto or freeze {hash}, and rejects it because {} has a new key: \
+                     see \"Restore a veto or freeze of a replaced key\" in docs/runbook.md",
+                    stop.by
+                ));
+            }
             Err(error) => {
                 progress.warn(format!(
                     "could not send the saved veto or freeze {hash} to {member}: {}",
@@ -286,15 +307,19 @@ fn stops(
     policy: &Value,
     history: &History,
 ) -> Result<Vec<StopView>> {
-    let lists =
-        |field: &str, item: Value| policy["spec"][field].as_array().is_some_and(|list| list.contains(&item));
-    let holds = |stop: &&StopView| lists("guardians", json!(stop.by)) && !lists("lifted", json!(stop.hash));
-    let earlier = earlier.into_iter().flat_map(|saved| &saved.about.stops).filter(holds);
+    let earlier = earlier.into_iter().flat_map(|saved| &saved.about.stops).filter(|stop| holds(stop, policy));
     let all = earlier.chain(views.iter().flat_map(|view| &view.stops));
     let mut all = BTreeMap::from_iter(all.map(|stop| (stop.hash, stop.clone())));
     let ended = history.ended_among(&all.values().filter_map(|stop| stop.ruling.says.event()).collect())?;
     all.retain(|_, stop| stop.ruling.says.event().is_none_or(|event| !ended.contains(&event)));
     Ok(all.into_values().collect())
+}
+
+/// Whether the policy names the stop's guardian, and has not lifted the stop.
+fn holds(stop: &StopView, policy: &Value) -> bool {
+    let lists =
+        |field: &str, item: Value| policy["spec"][field].as_array().is_some_and(|list| list.contains(&item));
+    lists("guardians", json!(stop.by)) && !lists("lifted", json!(stop.hash))
 }
 
 async fn seals(signers: &mut [Signer], hash: Digest) -> Result<BTreeMap<String, igra_keys::BackupSeal>> {

@@ -3,7 +3,7 @@
 use std::path::PathBuf;
 
 use derive_new::new;
-use igra_core::UnixSeconds;
+use igra_core::{Ruling, UnixSeconds};
 use igra_group::Digest;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -44,6 +44,17 @@ pub struct HaltAnswer {
     // Version 0.1 omits it.
     #[serde(default)]
     pub members: Vec<String>,
+}
+
+/// The body of `POST /v1/rulings/restore`.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct SavedStop {
+    /// The veto or freeze, with the signature of a key that the guardian had.
+    pub ruling: Ruling,
+    /// The guardian's name, as the policy lists it under `guardians`.
+    pub by: String,
 }
 
 /// The body of `POST /v1/unpaid`.

@@ -37,8 +37,8 @@ mod rulings;
 mod values;
 
 pub use admin::{
-    AdminRequest, ClearHalt, CommandReceipt, Compaction, HaltAnswer, LastBackup, PolicyConfirmation, Seal,
-    SealRequest, StoreCopy, SuccessorConfirmation, UnpaidIds,
+    AdminRequest, ClearHalt, CommandReceipt, Compaction, HaltAnswer, LastBackup, PolicyConfirmation,
+    SavedStop, Seal, SealRequest, StoreCopy, SuccessorConfirmation, UnpaidIds,
 };
 pub use audit::{AuditHeader, AuditItem, AuditPage, AuditQuery};
 pub use budgets::{Budget, Budgets, Fate, Holding, Simulated, Window};

@@ -19,8 +19,8 @@ use crate::{
     Compaction, DepositsQuery, EventAnswer, EventPage, EventQuery, FeedPage, FeedQuery, GroupAnswer,
     HaltAnswer, Health, HistoryComplete, HistoryPage, HistoryQuery, HistoryUpload, Identity, ImportReceipt,
     LastBackup, PolicyConfirmation, ProvisionalPage, ProvisionalQuery, Receipt, RequestImport, RequestQuery,
-    RulingReceipt, Seal, SealRequest, Simulated, Stops, StoreCopy, SuccessorConfirmation, UnpaidIds,
-    Verbatim,
+    RulingReceipt, SavedStop, Seal, SealRequest, Simulated, Stops, StoreCopy, SuccessorConfirmation,
+    UnpaidIds, Verbatim,
 };
 
 /// Defines a constant for each route, and [`all`]. The request is the query of a GET, and the body of a POST.
@@ -70,6 +70,8 @@ routes! {
     RULE: POST "/v1/rulings", Everybody, Ruling => RulingReceipt;
     /// Lists the vetoes and freezes in force, and which members have them
     STOPS: GET "/v1/rulings", With(Read), () => Stops;
+    /// Restores a saved veto or freeze that a guardian signed with a former key
+    RESTORE_STOP: POST "/v1/rulings/restore", With(Admin), SavedStop => RulingReceipt;
     /// Issues a nonce for one signed command
     CHALLENGE: POST "/v1/commands/challenge", Everybody, () => Challenge;
     /// Runs a signed command, which cancels a payment request or clears a halt

@@ -76,6 +76,7 @@ pub fn router() -> Router<Shared> {
         serve(routes::PAID, admin_commands::event_paid),
         serve(routes::RULE, rulings::take),
         serve(routes::STOPS, rulings::list),
+        serve(routes::RESTORE_STOP, rulings::restore),
         serve(routes::CHALLENGE, signed_commands::challenge),
         serve(routes::COMMAND, signed_commands::execute),
         serve(routes::HALT, admin_commands::halt),

@@ -159,6 +159,16 @@ impl Loop {
                 return Err(Ignored::NothingToClear);
             }
             Input::ConfirmRecords { .. } => return Err(Ignored::NotFollowed),
+            Input::SavedStop { by, .. } => {
+                return match by.as_str() {
+                    "anna" => Ok(()),
+                    "again" => Err(Ignored::Duplicate),
+                    "lifted" => Err(Ignored::Lifted),
+                    "ended" => Err(Ignored::FinalEvent),
+                    "forged" => Err(Ignored::VerifyFailed),
+                    _ => Err(Ignored::UnknownPerson),
+                };
+            }
             Input::Cancel { event, by } => {
                 assert_eq!(by, "all: sent by mistake");
                 self.events.remove(&event);

@@ -1,8 +1,9 @@
 //! `igra-signer cancel`, `forbid`, `lost`, `paid` and `quarantine`: orders of an administrator to a running signer.
 
+use anyhow::Context;
 use clap::{Args, Subcommand};
 use igra_api::{
-    AdminRequest, EventAnswer, GroupAnswer, Open,
+    AdminRequest, EventAnswer, GroupAnswer, Open, SavedStop,
     routes::{self, Route},
 };
 use igra_core::Missing;
@@ -71,6 +72,12 @@ has lost no signing records. Otherwise the group may pay a request twice.
 A signer that is released without its payment history holds every request, because the request may already have been
 paid. `igra-signer unpaid` releases held requests.";
 
+const RESTORE_STOP_EXAMPLES: &str = "Examples:
+  igra-signer quarantine restore-stop --by anna \"$(cat ruling.json)\"
+
+A signer with a new database cannot tell whose a replaced key was, so it rejects the vetoes and freezes that this key
+signed. Run this command on each member to put one in force again. `igra recover` does so for those in the backup.";
+
 const NEEDS_CONFIRMATION: &str = "\
 This signer's database is new or restored, and too few other members show that they have kept theirs. The group may have
 forgotten its halts, freezes and vetoes, the cancels that are not void yet, and the timelock of its newest policy.
@@ -114,9 +121,26 @@ pub enum Quarantine {
     /// Confirms that the cancels, vetoes and freezes which the database has lost were repeated, or are no longer needed.
     #[command(after_help = QUARANTINE_EXAMPLES)]
     Confirm(Order),
+    /// Restores a saved veto or freeze that a guardian signed with a former key.
+    #[command(after_help = RESTORE_STOP_EXAMPLES)]
+    RestoreStop(RestoreStop),
     /// Ends the quarantine manually, overriding the signer's own checks.
     #[command(after_help = QUARANTINE_EXAMPLES)]
     Release(Order),
+}
+
+#[derive(Debug, Args)]
+pub struct RestoreStop {
+    #[command(flatten)]
+    target: Target,
+    /// The name of the guardian who signed the veto or freeze
+    #[arg(long, value_name = "NAME")]
+    by: String,
+    /// The signed veto or freeze in JSON: the field `ruling` of an entry of `stops`
+    #[arg(value_name = "RULING")]
+    ruling: String,
+    #[arg(long, value_enum, default_value_t)]
+    output: Output,
 }
 
 #[derive(Debug, Args)]
@@ -176,6 +200,12 @@ impl Quarantine {
                 Ok(())
             }
             Self::Confirm(order) => order.give(routes::CONFIRM_RECORDS, &fields).await,
+            Self::RestoreStop(RestoreStop { target, by, ruling, output }) => {
+                let ruling = serde_json::from_str(&ruling).context("could not parse the veto or freeze")?;
+                let receipt =
+                    target.call(routes::RESTORE_STOP.verbatim(), &SavedStop::new(ruling, by)).await?;
+                show(&receipt.json, output)
+            }
             Self::Release(order) => order.give(routes::RELEASE_QUARANTINE, &fields).await,
         }
     }

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use anyhow::{Context, Result, anyhow};
-use igra_api::routes;
+use igra_api::{ErrorCode, routes};
 use igra_core::StopView;
 use igra_crds::{ConditionType, GroupPolicy, SignerGroup, convert::group_of};
 use igra_group::Digest;
@@ -14,9 +14,9 @@ use zeroize::Zeroizing;
 
 use super::{check_quorum, keys::Restored, plan::Plan};
 use crate::{
-    backup::{AwaitedPolicy, Hold, Saved, is_needless_stop},
+    backup::{AwaitedPolicy, Hold, Saved, is_needless_stop, is_unknown_key},
     cluster::{Cluster, Mark, Suspension, apply, ready},
-    connect::{PodExec, Signer, exec, group_view},
+    connect::{PodExec, Signer, exec, group_view, is_refusal},
     keys::{Credentials, Tokens, card::person, certificate},
     policy::confirmation::Order,
     terminal::{Progress, confirm, in_words, now, time},
@@ -153,17 +153,37 @@ impl Recovery<'_> {
             hold.set(member).await?;
         }
         history.give_cancelled(member, &self.reason).await?;
-        let mut signer = Signer::of(self.cluster, &self.plan.group, name, &Zeroizing::default());
-        for StopView { ruling, by, .. } in &about.stops {
-            match signer.call(routes::RULE, ruling).await {
-                Err(error) if error.downcast_ref().is_some_and(is_needless_stop) => {
-                    self.progress.warn(format!("{name} does not need a veto or freeze by {by}: {error}"));
-                }
-                Err(error) => return Err(error),
-                Ok(_) => {}
-            }
-        }
+        self.give_stops(member).await?;
         self.progress.done(format!("{name} is running, and has the backup's cancels, vetoes and freezes"));
+        Ok(())
+    }
+
+    /// Fails unless the member then has every saved stop that is in force under its policy.
+    async fn give_stops(&self, member: &PodExec) -> Result<()> {
+        let name = &member.member;
+        let mut signer = Signer::of(self.cluster, &self.plan.group, name, &Zeroizing::default());
+        for StopView { ruling, by, hash, .. } in &self.plan.saved.about.stops {
+            let Err(refused) = signer.call(routes::RULE, ruling).await else { continue };
+            let why_needless = if refused.downcast_ref().is_some_and(is_unknown_key) {
+                let (guardian, json) = (format!("--by={by}"), serde_json::to_string(ruling)?);
+                match member.run(&["quarantine", "restore-stop", guardian.as_str(), json.as_str()]).await {
+                    Ok(()) => continue,
+                    Err(error) if is_refusal(&error, ErrorCode::NothingToDo) => error,
+                    // A signer of 0.3 lacks the command, and ends a stop when its key is replaced.
+                    Err(error) if error.to_string().contains("unrecognized subcommand") => refused,
+                    Err(error) => {
+                        return Err(
+                            error.context(format!("could not restore the veto or freeze {hash} by {by}"))
+                        );
+                    }
+                }
+            } else if refused.downcast_ref().is_some_and(is_needless_stop) {
+                refused
+            } else {
+                return Err(refused);
+            };
+            self.progress.warn(format!("{name} does not need a veto or freeze by {by}: {why_needless}"));
+        }
         Ok(())
     }
 

@@ -1,10 +1,11 @@
-//! The routes for yeses and stops. Their signatures are all the authority that they need.
+//! The routes for yeses and stops. Their signatures are all the authority that they need, unless the key was replaced.
 
-use axum::{Json, body::Bytes, extract::State};
-use igra_api::{RulingReceipt, Stops};
+use axum::{Json, body::Bytes, extract::State, http::StatusCode};
+use igra_api::{RulingReceipt, SavedStop, Stops};
 use igra_core::{Ignored, Input, MAX_REASON_BYTES, MAX_STOPS, Ruling, Says};
+use igra_events::VerifyCode;
 
-use super::{admin_commands::refuse_if_moved, history::read};
+use super::{admin_commands::refuse_if_moved, admitted::Admitted, history::read};
 use crate::{
     api::{Api, error::ApiError},
     date::utc_now,
@@ -36,6 +37,29 @@ pub(crate) async fn take(State(api): State<Api>, body: Bytes) -> Result<Json<Rul
             Ok(Json(RulingReceipt::new(hash, taken.is_ok(), shown)))
         }
         Err(why) => Err(refusal(&why, is_stop)),
+    }
+}
+
+/// The administrator vouches that the guardian signed this stop. Sending it twice is not an error.
+pub(crate) async fn restore(
+    Admitted { api, caller, body }: Admitted,
+) -> Result<Json<RulingReceipt>, ApiError> {
+    let SavedStop { ruling, by, .. } = read(&body, "{\"ruling\": {…}, \"by\": \"…\"}")?;
+    let hash = ruling.says.hash(api.identity.group);
+    tracing::warn!(%hash, by, caller, "an administrator restores a saved veto or freeze");
+    let taken = api.handle.order(Input::SavedStop { ruling, by }).await?;
+    match taken {
+        Ok(()) | Err(Ignored::Duplicate) => Ok(Json(RulingReceipt::new(hash, taken.is_ok(), None))),
+        Err(Ignored::VerifyFailed) => {
+            let message = "this is not a veto or freeze with a valid signature for this group";
+            Err(ApiError::bad_request(VerifyCode::InvalidSignature, "ruling", message))
+        }
+        Err(why @ Ignored::UnknownPerson) => {
+            Err(ApiError::nothing_to_do(&why, "the policy does not list this name under `guardians`"))
+        }
+        Err(why @ (Ignored::Lifted | Ignored::FinalEvent)) => Err(refusal(&why, true)),
+        // `igra recover` reads `nothing_to_do` as proof that the stop is not in force.
+        Err(_) => Err(ApiError::of_status(StatusCode::INTERNAL_SERVER_ERROR)),
     }
 }
 

@@ -88,6 +88,7 @@ async fn without_tokens_nobody_gives_orders_if_coins_have_value() {
         "/v1/halt/clear",
         "/v1/quarantine/release",
         "/v1/quarantine/confirm",
+        "/v1/rulings/restore",
         "/v1/predecessor/release",
     ] {
         let answer = api.send(Method::POST, path, None, &order).await;
@@ -123,6 +124,35 @@ async fn only_an_administrator_gives_up_coins_or_calls_an_event_paid_and_only_if
         assert_eq!((answer.status, code.as_str()), (StatusCode::CONFLICT, "nothing_to_do"));
         assert_eq!(answer.json()["details"]["why"], why);
     }
+}
+
+#[tokio::test]
+async fn only_an_administrator_restores_a_stop_and_only_one_that_has_ended_is_nothing_to_do() {
+    let api = serve(Loop::default(), tokens(), often()).await;
+    let ruling = igra_core::Ruling {
+        public_key: schnorr_key(12).public_key().to_string(),
+        says: igra_core::Says::Stop { time: UnixSeconds(5), reason: "theft".to_owned(), event: None },
+        signature: [1; 64],
+    };
+    let restore = async |token, by: &str| {
+        let body = json!({"ruling": ruling, "by": by}).to_string();
+        let answer = api.send(Method::POST, "/v1/rulings/restore", Some(token), &body).await;
+        (answer.status, answer.json())
+    };
+
+    for token in [SUBMIT, READ, HALT] {
+        assert_eq!(restore(token, "anna").await.0, StatusCode::FORBIDDEN);
+    }
+    for (by, is_new) in [("anna", true), ("again", false)] {
+        let (status, body) = restore(ADMIN, by).await;
+        assert_eq!((status, &body["new"]), (StatusCode::OK, &json!(is_new)));
+    }
+    for by in ["stranger", "lifted", "ended"] {
+        let (status, body) = restore(ADMIN, by).await;
+        assert_eq!((status, refused(&body).0.as_str()), (StatusCode::CONFLICT, "nothing_to_do"), "{by}");
+    }
+    let (status, body) = restore(ADMIN, "forged").await;
+    assert_eq!((status, refused(&body).0.as_str()), (StatusCode::BAD_REQUEST, "invalid_signature"));
 }
 
 #[tokio::test]

@@ -36,6 +36,41 @@ async fn a_new_key_for_a_guardian_lifts_neither_her_freeze_nor_her_veto() {
     world.stop().await;
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn an_administrator_restores_the_freeze_of_a_replaced_key_after_the_loss_of_all_disks() {
+    let mut world = World::prepare(World::node().await, plan(PolicyFile::default())).await;
+    let (stolen, new) = (key_of_anna(&world, "stolen").await, key_of_anna(&world, "new").await);
+    let name_her = |policy: &mut PolicyFile| {
+        policy.approvers = vec![stolen.clone()];
+        policy.restrictions.guardians = vec![stolen.name.clone()];
+    };
+    world.fleet.change_policy(name_her).unwrap();
+    world.begin(&[FUNDS]).await;
+    stop_as_anna(&world, "freeze").await;
+    let saved = world.until_group(ALPHA, |group| group["stops"][0].is_object()).await["stops"][0].take();
+    change_policy(&world, |policy| policy.approvers = vec![new.clone()]).await;
+    for signer in &mut world.fleet.signers {
+        signer.kill().await.unwrap();
+        std::fs::remove_dir_all(&signer.data_dir).unwrap();
+    }
+    for member in EVERYBODY {
+        world.fleet.signers[member].start().unwrap();
+        world
+            .until_group(member, |group| group["policyDigest"].is_string() && group["stops"][0].is_null())
+            .await;
+    }
+
+    let ruling = saved["ruling"].to_string();
+    for signer in &world.fleet.signers {
+        signer.command(&["quarantine", "restore-stop", "--by=anna", ruling.as_str()]).await.unwrap();
+    }
+
+    for member in EVERYBODY {
+        world.until_group(member, |group| group["stops"][0] == saved).await;
+    }
+    world.stop().await;
+}
+
 /// Creates a key in this folder.
 async fn key_of_anna(world: &World, folder: &str) -> Approver {
     let keygen = format!("igra-signer keygen --member anna --network simnet --out {folder} --output json");
