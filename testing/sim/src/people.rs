@@ -83,6 +83,8 @@ impl<R: Rules> World<R> {
         self.model.allows_fee(policy.fee.max);
         self.give_policy(member, policy);
         if fault == Fault::OtherSuccessor && self.may_call_off_move(member) {
+            // The member then approves no payment, as if it had halted.
+            self.model.has_unknown_members();
             self.input(
                 member,
                 Input::ConfirmSuccessor { successor: stranger(), reason: "in error".to_owned() },
