@@ -51,6 +51,7 @@ impl<R: Rules> Coordinator<R> {
         now: Now,
     ) -> (Self, Step) {
         let mut coordinator = Self::of_parts(Setup::new(group, me, timing, now), policy, &mut records);
+        coordinator.clock.note_wall_clock(now);
         coordinator.join_parts(&mut records);
         coordinator.load_promises(&mut records);
         coordinator.recall_release();

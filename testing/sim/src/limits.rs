@@ -78,8 +78,8 @@ impl<R: Rules> World<R> {
         Some(format!("the chain has a payment before its wait has passed: {event:?}"))
     }
 
-    /// By how much a member may overestimate a duration. It counts whole seconds and dates blocks by their depth. A wrong
-    /// clock may also be behind a lagging node at the start, and ahead at the end.
+    /// By how much a member may overestimate a duration. It counts whole seconds and dates blocks by their depth. A wait
+    /// may also begin on a slow clock and end on a fast one.
     fn clock_error_ms(&self) -> u64 {
         3_000 + if self.scenario.has_true_clocks() { 0 } else { 3 * TOLERANCE_SECONDS * 1_000 }
     }

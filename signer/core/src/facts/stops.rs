@@ -82,7 +82,8 @@ impl<'a, R: Rules> Facts<'a, R> {
             }
             NamedStop::Guardian { ruling, .. } => {
                 let id = RulingId::of(ruling, self.setup.group.id());
-                !(self.rulings.all.contains_key(&id) && self.guardian_of(&id).is_some())
+                let is_stored = self.rulings.all.contains_key(&id) && self.guardian_of(&id).is_some();
+                !is_stored
                     && !self.policy.rules.restrictions.lifted.contains(&id.hash)
                     && !id.event.is_some_and(|event| self.has_ended(&event))
             }

@@ -1,4 +1,4 @@
-//! Sets the time of each input, and corrects the dates that events got before the wall clock agreed with the chain.
+//! Sets the time of each input, and corrects the dates that events got while the wall clock disagreed with the chain.
 
 use crate::{
     coordinator::Coordinator,
@@ -14,10 +14,10 @@ impl<R: Rules> Coordinator<R> {
         {
             self.clock.note_block(*made, *tolerance_seconds, now.monotonic);
         }
-        let was_checked = self.clock.is_checked();
+        let was_trusted = self.clock.is_trusted();
         self.clock.note_wall_clock(now);
         self.setup.now = self.clock.correct(now);
-        if self.clock.is_checked() && !was_checked {
+        if self.clock.is_trusted() && !was_trusted {
             self.correct_dates();
         }
     }
@@ -34,8 +34,8 @@ impl<R: Rules> Coordinator<R> {
     /// None if the dates are right. Of the dates from an earlier process, only those in the future are known to be wrong.
     fn corrected_dates(&self, session: &Session) -> Option<Dates> {
         let Now { monotonic, utc } = self.setup.now;
-        let opened = UnixSeconds(utc.0.saturating_sub((monotonic.0 - session.since.0) / 1_000));
-        let seen = if session.has_unchecked_dates { opened } else { session.seen.min(opened) };
+        let arrival = UnixSeconds(utc.0.saturating_sub((monotonic.0 - session.since.0) / 1_000));
+        let seen = if session.has_unchecked_dates { arrival } else { session.seen.min(arrival) };
         // A request that peers had given up before it came here stays overdue.
         let is_given_up = |deadline| deadline < session.seen && Some(deadline) != session.event.deadline;
         let kept = session.deadline.is_some_and(is_given_up).then(|| UnixSeconds(seen.0.saturating_sub(1)));

@@ -109,7 +109,7 @@ impl<R: Rules> Coordinator<R> {
     pub(crate) fn keep_guardian_names(&mut self) {
         let guardians = &self.policy.rules.restrictions.guardians;
         for id in Vec::from_iter(self.rulings.stops.keys().cloned()) {
-            let by_key = self.policy.both().find_map(|policy| policy.guardian(&id.public_key));
+            let by_key = self.policy.rules.guardian(&id.public_key);
             let name = by_key.map(|guardian| &guardian.name).or(self.rulings.guardians.get(&id));
             match name.filter(|name| guardians.contains(name)).cloned() {
                 Some(name) => self.rulings.name(&id, &name, &mut self.out),

@@ -43,10 +43,14 @@ impl<R: Rules> Coordinator<R> {
         self.policy.end(&event);
     }
 
-    /// Counts a final payment that peers report from a gap, unless it is counted already.
+    /// Counts a final payment that peers report from a gap, unless this signer counts it already. No peer's word
+    /// may lower that amount.
     pub(crate) fn spend_as_told(&mut self, payment: PastPayment, daa_score: u64) {
         let PastPayment { event, amount, recipient, source } = payment;
-        if R::holds(Rule::HistoryAmounts) && !self.archive.has(Family::Paid, &paid_key(daa_score, &event)) {
+        let is_counted = self.chain.link(&event).is_some()
+            || self.policy.volumes.reserved(&event).is_some()
+            || self.archive.has(Family::Paid, &paid_key(daa_score, &event));
+        if R::holds(Rule::HistoryAmounts) && !is_counted {
             let entry = VolumeEntry { amount, source, recipient, state: VolumeState::Reserved };
             self.write_spent(event, entry, daa_score);
             self.policy.end(&event);
@@ -78,7 +82,7 @@ impl<R: Rules> Coordinator<R> {
         // The block may be read long after it was made. If the node lags, its payments count for longer.
         let age = self.chain.tip_daa.saturating_sub(daa_score) / DAA_PER_SECOND;
         let state =
-            VolumeState::Spent { at: UnixSeconds(self.clock.date(self.setup.now).0.saturating_sub(age)) };
+            VolumeState::Spent { at: UnixSeconds(self.clock.date_of_new_record().0.saturating_sub(age)) };
         self.policy.spend(event, VolumeEntry { state, ..entry }, daa_score, &mut self.archive, &mut self.out);
     }
 }

@@ -12,6 +12,9 @@ pub(crate) struct Clock {
     block: Option<Now>,
     /// None until the wall clock has first agreed with the chain.
     trusted: Option<Now>,
+    /// The wall clock at the present input, and whether it is trusted.
+    wall: Now,
+    is_trusted: bool,
     tolerance_seconds: u64,
 }
 
@@ -21,14 +24,15 @@ impl Clock {
     }
 
     pub(crate) fn note_wall_clock(&mut self, now: Now) {
-        if self.is_right(now) {
+        (self.wall, self.is_trusted) = (now, self.is_right(now));
+        if self.is_trusted {
             self.trusted = Some(now);
         }
     }
 
-    /// Whether the wall clock has agreed with the chain since the start.
-    pub(crate) fn is_checked(&self) -> bool {
-        self.trusted.is_some()
+    /// Whether the wall clock agrees with the chain at the present input.
+    pub(crate) fn is_trusted(&self) -> bool {
+        self.is_trusted
     }
 
     /// The time by which waits, windows and deadlines end. If the wall clock and the chain have never agreed, it is the
@@ -42,10 +46,11 @@ impl Clock {
         }
     }
 
-    /// The date of a new request or payment, at a corrected time. A wall clock that has been behind since the start must not
-    /// give a date that lies in the past once the clock is set right.
-    pub(crate) fn date(&self, now: Now) -> UnixSeconds {
-        continued(self.block, now).filter(|_| !self.is_checked()).unwrap_or(now.utc)
+    /// The date of a new request or payment. While the clocks disagree it is the latest of them, because an early date
+    /// would shorten a wait or the window of a spending limit.
+    pub(crate) fn date_of_new_record(&self) -> UnixSeconds {
+        let others = [self.block, self.trusted].into_iter().filter(|_| !self.is_trusted);
+        others.filter_map(|then| continued(then, self.wall)).fold(self.wall.utc, UnixSeconds::max)
     }
 
     pub(crate) fn agree(&self, one: UnixSeconds, other: UnixSeconds) -> bool {
@@ -85,14 +90,16 @@ mod tests {
             clock.note_block(UnixSeconds(*made), 900, now.monotonic);
             clock.note_wall_clock(now);
         }
-        (clock.correct(now).utc.0, clock.date(clock.correct(now)).0)
+        (clock.correct(now).utc.0, clock.date_of_new_record().0)
     }
 
     #[test]
-    fn a_step_of_the_wall_clock_or_of_the_chain_alone_changes_nothing() {
+    fn a_step_of_the_wall_clock_or_of_the_chain_alone_moves_no_time_and_gives_no_early_date() {
         for wrong in [0, NOON - DAY, NOON - 600, NOON + 600, NOON + DAY, u64::MAX] {
-            assert_eq!(after(&[(0, NOON, NOON), (10, NOON + 10, wrong)]), (NOON + 10, NOON + 10), "{wrong}");
-            assert_eq!(after(&[(0, NOON, NOON), (10, wrong, NOON + 10)]), (NOON + 10, NOON + 10), "{wrong}");
+            let date = wrong.max(NOON + 10);
+            assert_eq!(after(&[(0, NOON, NOON), (10, NOON + 10, wrong)]), (NOON + 10, date), "{wrong}");
+            let (time, date) = after(&[(0, NOON, NOON), (10, wrong, NOON + 10)]);
+            assert!(time == NOON + 10 && date >= time, "{wrong}");
         }
     }
 
@@ -113,7 +120,7 @@ mod tests {
 
     #[test]
     fn clocks_that_have_never_agreed_end_nothing_early() {
-        assert_eq!(after(&[(0, NOON, NOON + DAY)]), (NOON, NOON));
+        assert_eq!(after(&[(0, NOON, NOON + DAY)]), (NOON, NOON + DAY));
         assert_eq!(after(&[(0, NOON, NOON - DAY)]), (NOON - DAY, NOON));
         assert_eq!(after(&[(0, NOON + DAY, NOON)]), (NOON, NOON + DAY));
     }

@@ -72,13 +72,13 @@ impl<R: Rules> Coordinator<R> {
         if note.is_some() {
             self.out.write(self.archive.keep(Row::forget_closed(&key)));
         }
-        let mut dates = Dates::of_unknown(note.as_ref(), self.clock.date(self.setup.now));
+        let mut dates = Dates::of_unknown(note.as_ref(), self.clock.date_of_new_record());
         dates.deadline = dates.deadline.or_else(|| self.facts().deadline_by_peers(&key));
         let record =
             EventRecord { deadline: self.facts().deadline_of(&event, dates), event, seen: dates.seen };
         self.out.write(Row::event(&key, &record, from.is_none()));
         self.out.note(Note::EventTaken { event: key, source: source.clone(), amount, from });
-        let has_unchecked_dates = note.is_none() && !self.clock.is_checked();
+        let has_unchecked_dates = note.is_none() && !self.clock.is_trusted();
         let objection = note.map(|note| note.objection).unwrap_or_default();
         self.out.write_all((objection != Objection::default()).then(|| Row::objection(&key, &objection)));
         let proof_round = self.events.proofs.round;
