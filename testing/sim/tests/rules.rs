@@ -51,7 +51,11 @@ fn without_quarantine_a_restored_member_breaks_the_promises_that_it_lost() {
 
 #[test]
 fn a_signer_in_quarantine_that_pays_breaks_the_promises_that_it_lost() {
-    holds(noticed(&restored(&[0, 1]), OmittedRule::SweepsOnlyOff), "although it promised");
+    let chances = [(Fault::NeverConfirms, 1_000), (Fault::Loss, 300)].into();
+    holds(
+        noticed(&Scenario { chances, ..restored(&[0, 1]) }, OmittedRule::SweepsOnlyOff),
+        "although it promised",
+    );
 }
 
 #[test]

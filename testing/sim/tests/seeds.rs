@@ -1,6 +1,6 @@
 //! Runs a few seeds in the ordinary tests, and shows that the simulator notices missing rules.
 
-use igra_sim::{Fault, OmittedRule, Report, Scenario, run, run_in, shrink};
+use igra_sim::{Fault, OmittedRule, Report, Scenario, Upheavals, run, run_in, shrink};
 
 #[test]
 fn forty_seeds_show_no_violation_and_something_is_paid() {
@@ -51,13 +51,14 @@ fn a_dead_approval_that_a_restored_member_repeats_breaks_no_promise() {
 /// The case is rare, so the faults that lead to it come more often here.
 #[test]
 fn a_member_that_cannot_trace_a_vanished_deposit_goes_on_by_its_administrators_word() {
-    let mut scenario = Scenario::of(4750);
+    let upheavals = Upheavals::default();
+    let mut scenario = Scenario { events: 3, volume: 0, survivors: 3, upheavals, ..Scenario::of(4750) };
     scenario.chances.extend([
         (Fault::DoubleSpend, 1_000),
         (Fault::ReorganiseDeep, 200),
         (Fault::OtherDigest, 60),
     ]);
-    let report = run_in(26, Some(scenario), OmittedRule::None, true);
+    let report = run_in(13, Some(scenario), OmittedRule::None, true);
     let is_given_up =
         |line: &String| line.contains("CoinsLost") && line.contains("dead by transaction 000000");
     assert!(report.trace.iter().any(is_given_up), "the seed does not reach the order");

@@ -77,7 +77,9 @@ async fn first_start(node: &Node, group: &Group, born: Option<u64>) -> Vec<Chain
     let beginning = Beginning { born: born.map(UnixSeconds), ..Beginning::at(None) };
     let mut edge = Edge::begin(&[node.rpc_url()], group, beginning);
     let mut updates = Vec::new();
-    while let Input::Chain(update) = edge.until(|input| !matches!(input, Input::NodeDown)).await {
+    while let Input::Chain(update) =
+        edge.until(|input| !matches!(input, Input::NodeDown | Input::BlockTime { .. })).await
+    {
         updates.push(update);
     }
     assert_eq!(edge.cursor.unwrap().to_string(), node.state().await.unwrap().sink);

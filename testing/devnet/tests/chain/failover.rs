@@ -68,7 +68,7 @@ async fn a_node_that_catches_up_beside_the_chain_takes_nothing_back() {
     behind.learn_headers_of(&node).await.unwrap();
 
     let mut edge = Edge::watch(&behind, &Owners::new(), cursor);
-    let first = edge.until(|_| true).await;
+    let first = edge.until(|input| !matches!(input, Input::BlockTime { .. })).await;
 
     assert!(matches!(first, Input::NodeDown), "{first:?}");
     behind.connect(&node).await.unwrap();

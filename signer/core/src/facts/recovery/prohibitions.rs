@@ -43,9 +43,10 @@ impl<R: Rules> Facts<'_, R> {
     /// Whether the wallet was funded before its signers first ran: it has never paid, and this member is not the only
     /// one whose store is new.
     fn is_new_group(&self) -> bool {
-        self.gaps.list.open().is_none()
-            && self.archive.tombstones_after(None, 1).is_empty()
-            && (self.setup.members() == 1 || self.peers.has_quarantined())
+        // Without a gap, the node has shown that. A successor's tombstones are then those of its predecessor.
+        let is_unused = self.gaps.list == GapList::default()
+            || self.gaps.list.open().is_none() && self.archive.tombstones_after(None, 1).is_empty();
+        is_unused && (self.setup.members() == 1 || self.peers.has_quarantined())
     }
 
     /// The number of peers among which an honest one has each stop that a quorum had: n − q may never have had it, and
