@@ -26,6 +26,7 @@ fn invariant_21_a_signature_that_leaves_after_a_halt_is_noticed() {
 }
 
 #[test]
+#[ignore = "takes a minute; cargo xtask test --only long-tests"]
 fn invariant_22_a_cancel_that_a_lost_disk_undoes_is_noticed() {
     is_noticed(OmittedRule::StopsSharedOff, |it| it.commands && it.disks_in_turn, "after a binding cancel");
 }
@@ -46,6 +47,7 @@ fn invariant_23_a_wait_that_a_clock_step_ends_is_noticed() {
 }
 
 #[test]
+#[ignore = "takes a minute; cargo xtask test --only long-tests"]
 fn invariant_23_a_limit_that_a_clock_step_renews_is_noticed() {
     is_noticed(OmittedRule::ChainTimeOff, |it| it.clocks_step, "beyond the limit");
 }

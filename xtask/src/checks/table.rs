@@ -76,9 +76,9 @@ pub const ROUNDS: &[(Tier, &[Step])] = &[
         Tier::Long,
         &[
             tests("companions", "the reserve, the forwarder, the bridge and the exchange", Sharing::Tests)
-                .with(&[NODE, SCRIPTS]),
+                .with(FOR_INTEGRATION),
             tests("long-tests", "all other long tests, and those with Vault", Sharing::Tests)
-                .with(&[KUBERNETES, NODE, SCRIPTS]),
+                .with(FOR_INTEGRATION),
             check("faults", "a group on a DAG while signers and nodes fail", faults::check)
                 .after(Build::Programs),
             scenarios("lifecycle", "Vault, the production sample, and the life of a group"),

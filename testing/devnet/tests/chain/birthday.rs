@@ -17,6 +17,7 @@ const APART: Duration = Duration::from_secs(40);
 
 /// One test, because the history takes long to make.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only long-tests"]
 async fn only_a_new_group_skips_to_its_birthday_and_the_others_read_in_long_pages() {
     let options = NodeOptions { memory: Some(100_000), ..NodeOptions::default() };
     let node = Node::start_in_the_past(options).await.unwrap();

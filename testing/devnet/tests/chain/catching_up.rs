@@ -16,6 +16,7 @@ const TOO_MANY: usize = 5_100;
 const MEANWHILE: u64 = 100;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only long-tests"]
 async fn a_long_and_busy_history_is_read_in_parts_also_while_the_chain_grows() {
     let node = Node::start(NodeOptions::default()).await.unwrap();
     let owners = Owners::new();

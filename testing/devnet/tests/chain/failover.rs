@@ -19,6 +19,7 @@ use crate::{
 const NOTICES_WITHIN: Duration = Duration::from_secs(60);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only long-tests"]
 async fn the_edge_returns_to_its_node_although_the_spare_responds_and_lags() {
     let (node, spare) = forked().await;
     node.mine(50).await.unwrap();
@@ -39,6 +40,7 @@ async fn the_edge_returns_to_its_node_although_the_spare_responds_and_lags() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only long-tests"]
 async fn a_stalled_node_is_reported_and_left_for_a_spare_only_when_that_is_ahead() {
     let (node, spare) = forked().await;
     let mut edge = Edge::watch_endpoints(&[node.rpc_url(), spare.rpc_url()], &Owners::new(), None);

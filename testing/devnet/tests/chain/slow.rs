@@ -66,6 +66,7 @@ async fn a_submission_without_an_answer_leaves_the_connection_of_the_chain_alone
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only long-tests"]
 async fn a_node_that_is_slower_than_the_timeout_is_followed_and_the_status_names_the_timeout() {
     let (node, proxy, _, mut edge) = funded().await;
     proxy.set(Mischief::SlowChain);

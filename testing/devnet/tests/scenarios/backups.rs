@@ -17,6 +17,7 @@ const SAVED: &str = "new audit log entries";
 const DELIVERED: &str = "sent the saved veto or freeze";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes a minute; cargo xtask test --only long-tests"]
 async fn old_backups_give_way_to_new_ones_but_not_to_restarts_or_to_members_without_their_databases() {
     let mut options = TestbedOptions::new(Profile::Production, Sompi(1_000 * SOMPI_PER_KAS));
     options.pruning_depth = 600;

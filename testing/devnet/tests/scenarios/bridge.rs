@@ -85,6 +85,7 @@ async fn each_message_that_stays_is_paid_once_and_none_that_was_undone() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only companions"]
 async fn a_relay_finds_logs_that_were_left_out_and_stops_at_a_flag_and_at_a_deep_reorganisation() {
     let (mut world, mut origin) = start().await;
     world.fleet.signers[0].kill().await.unwrap();
@@ -145,6 +146,7 @@ async fn a_relay_finds_logs_that_were_left_out_and_stops_at_a_flag_and_at_a_deep
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only companions"]
 async fn a_member_that_hangs_gets_no_delivery() {
     let (mut world, mut origin) = start().await;
     world.fleet.signers[0].kill().await.unwrap();

@@ -70,6 +70,7 @@ async fn a_new_administrator_waits_for_the_timelock_and_a_removed_one_does_not()
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes a minute; cargo xtask test --only long-tests"]
 async fn a_requester_replaces_its_own_request_while_a_member_is_down_and_a_colleague_cannot_cancel_it() {
     let mut world = owned().await;
     world.fleet.signers[2].kill().await.unwrap();
@@ -107,6 +108,7 @@ async fn a_requester_replaces_its_own_request_while_a_member_is_down_and_a_colle
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes a minute; cargo xtask test --only long-tests"]
 async fn a_requester_cannot_fill_one_member_with_cancels_of_invented_ids() {
     let world = owned().await;
     let cancel = async |key: u8, id: String| {

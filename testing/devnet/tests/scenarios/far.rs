@@ -11,6 +11,7 @@ use crate::world::{Plan, World};
 const GIVES_UP_AFTER: Duration = Duration::from_secs(17);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes a minute; cargo xtask test --only long-tests"]
 async fn a_group_pays_although_its_node_is_a_second_away_and_warns_of_no_change_of_the_tip() {
     let node = World::node().await;
     let way = Distance::to(&node, Duration::from_secs(1)).await.unwrap();
@@ -63,6 +64,7 @@ async fn only_a_deep_reorganisation_is_a_warning() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only long-tests"]
 async fn a_node_that_lags_is_waited_for_and_the_chain_is_not_read_again() {
     let mut world = World::start(Plan::default()).await;
     let lagging = world.node.fork().await.unwrap();

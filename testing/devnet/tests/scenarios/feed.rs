@@ -86,6 +86,7 @@ async fn a_new_database_gets_ids_and_memos_from_an_audit_log() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only long-tests"]
 async fn a_member_that_slept_longer_than_its_node_remembers_names_that_time() {
     let mut world = World::start_on(Node::start(World::forgetful()).await.unwrap(), Plan::default()).await;
     let cursor = world

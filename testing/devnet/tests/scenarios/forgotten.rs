@@ -154,6 +154,7 @@ async fn a_payment_of_the_old_group_is_not_made_again_although_no_node_remembers
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only long-tests"]
 async fn a_member_that_was_away_for_longer_than_its_node_remembers_comes_back_and_pays() {
     let mut world = World::start_on(forgetful().await, Plan::default()).await;
     let before = world.pay("one", 0).await;
@@ -193,6 +194,7 @@ async fn a_payment_accepted_before_all_members_were_away_longer_than_the_node_re
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only long-tests"]
 async fn a_payment_accepted_while_all_members_were_away_longer_than_the_node_remembers_is_made_once() {
     let mut world = World::start_on(forgetful().await, Plan::default()).await;
     let payment = submitted_and_then_accepted_unseen(&mut world).await;

@@ -123,6 +123,7 @@ async fn it_pauses_and_says_why_while_too_few_members_would_record_the_account()
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only companions"]
 async fn it_pauses_above_half_of_the_utxo_limit_until_the_group_has_consolidated() {
     let environment = vec![("IGRA_TEST_UTXO_LIMIT", "20")];
     let world = World::start(Plan { environment, coins: vec![DEPOSIT; 10], ..Plan::default() }).await;
@@ -304,6 +305,7 @@ async fn after_a_move_it_forwards_to_the_old_group_and_does_not_accept_the_new_m
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only companions"]
 async fn a_stalled_node_is_left_for_the_spare() {
     let world = World::start(Plan::default()).await;
     let stalled = world.node.fork().await.unwrap();

@@ -31,6 +31,7 @@ async fn until_reason(world: &World, signer: usize, id: &str, expected: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only long-tests"]
 async fn a_payment_that_hangs_says_why_at_every_member() {
     // The approvals of all three members are needed.
     let mut world = World::start(Plan { quorum: Some(3), ..Plan::default() }).await;

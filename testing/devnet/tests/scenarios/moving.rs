@@ -10,6 +10,7 @@ use crate::world::{AMOUNT, FUNDS, Plan, World};
 const EVERYBODY: [usize; 3] = [0, 1, 2];
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only long-tests"]
 async fn a_group_moves_to_another_one_which_pays_nothing_before_that_and_nothing_twice() {
     let mut world = World::start(Plan { coins: vec![FUNDS; 3], ..Plan::default() }).await;
     let paid = world.pay("one", 0).await;

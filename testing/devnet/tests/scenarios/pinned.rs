@@ -19,6 +19,7 @@ const TOO_MUCH: Sompi = Sompi(4 * AMOUNT.0);
 const EVERYBODY: [usize; 3] = [0, 1, 2];
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only long-tests"]
 async fn a_funded_group_gets_owners_while_it_pays_and_then_follows_only_them() {
     let mut world = with_signed_policy().await;
     let mut paid = Vec::new();

@@ -14,6 +14,7 @@ const PAGE: &str = include_str!("../../../../docs/examples/README.md");
 const VECTORS: &str = include_str!("../../../../docs/examples/clients/vectors.json");
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only long-tests"]
 async fn both_clients_pay_and_miss_nothing_when_they_and_a_member_are_killed() {
     let (mut world, settings) =
         start_guarded(World::prepare(World::node().await, Plan::default()).await).await;

@@ -13,6 +13,7 @@ use crate::{
 const REASON: [&str; 2] = ["--reason", "no member knows the history"];
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes a minute; cargo xtask test --only long-tests"]
 async fn two_restored_members_pay_nothing_twice_while_the_third_stays_down() {
     let mut world = forgetful_world().await;
     let old = keep_copies(&mut world, &[0, 1]).await;

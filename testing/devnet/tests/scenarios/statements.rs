@@ -51,6 +51,7 @@ async fn a_workbook_up_to_today_has_typed_cells_and_a_running_balance() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes a minute; cargo xtask test --only long-tests"]
 async fn the_running_balance_is_known_on_both_sides_of_a_gap() {
     let mut world = World::start_on(Node::start(World::forgetful()).await.unwrap(), Plan::default()).await;
     deposit(&world, Sompi(700_000_000)).await;

@@ -56,6 +56,7 @@ async fn a_payment_that_is_in_the_chain_stays_paid_although_it_is_cancelled() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only long-tests"]
 async fn a_cancelled_id_that_no_member_knew_is_void_also_for_members_with_new_disks() {
     let mut world = World::start(Plan::default()).await;
     for signer in &world.fleet.signers[..2] {
@@ -110,6 +111,7 @@ async fn a_replacement_is_paid_once_and_only_after_the_void() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only long-tests"]
 async fn a_request_that_expired_before_a_recovery_is_replaced_but_not_on_the_word_of_one_member() {
     let world = World::start(Plan { quorum: Some(3), ..Plan::default() }).await;
     let closed =

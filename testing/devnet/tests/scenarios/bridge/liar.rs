@@ -66,6 +66,7 @@ struct Liar {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only companions"]
 async fn a_dishonest_member_neither_stops_a_relayer_nor_makes_it_drop_a_message() {
     let (world, mut origin) = start().await;
     let (liar, urls, _server) = Liar::start(&world).await;

@@ -13,6 +13,7 @@ use crate::{
 };
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only companions"]
 async fn after_a_takeover_a_new_relayer_delivers_through_one_load_balancer() {
     let (mut world, mut origin) = start_with(Plan::default(), 0).await;
     takeover::pays_only_confirmed_messages(&mut world, &mut origin).await;
@@ -29,6 +30,7 @@ async fn after_a_takeover_a_new_relayer_delivers_through_one_load_balancer() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only companions"]
 async fn a_relayer_needs_a_url_for_each_member_if_one_may_lie() {
     let (world, mut origin) = start_with(Plan { quorum: Some(3), ..Plan::default() }, 0).await;
     let (url, _nginx) = load_balancer(&world).await;

@@ -11,6 +11,7 @@ use super::{DEPTH, LEAST, Relay, await_coins, start, start_with};
 use crate::world::Plan;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only companions"]
 async fn a_new_relay_does_not_deliver_the_copy_of_a_paid_message_that_was_undone() {
     let (mut world, mut origin) = start().await;
     let shop = world.recipient().to_owned();
@@ -58,6 +59,7 @@ async fn a_new_relay_does_not_deliver_the_copy_of_a_paid_message_that_was_undone
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only companions"]
 async fn neither_a_member_that_was_down_nor_a_later_first_block_hides_an_undone_message() {
     let (mut world, mut origin) = start().await;
     let shop = world.recipient().to_owned();
@@ -155,6 +157,7 @@ async fn a_message_that_is_not_deep_enough_holds_nothing_back_and_all_undone_one
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only companions"]
 async fn without_a_depth_a_message_is_delivered_when_its_block_is_finalized() {
     /// Anvil finalizes a block after two epochs of 32.
     const FINALIZED_AFTER: u64 = 64;

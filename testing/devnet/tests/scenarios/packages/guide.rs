@@ -73,6 +73,7 @@ async fn a_cancelled_payment_becomes_void_and_the_waiting_payer_is_told() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only long-tests"]
 async fn a_deposit_is_announced_undone_and_credited_once_while_a_member_is_killed() {
     // This node makes blocks only on request, so nothing becomes final by itself.
     let mut world =

@@ -18,6 +18,7 @@ const CERTIFICATE: &str = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_cur
                            -addext basicConstraints=critical,CA:FALSE";
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only long-tests"]
 async fn every_call_works_with_a_private_ca_and_a_member_down_also_behind_a_load_balancer() {
     let world = World::prepare(World::node().await, Plan::default()).await;
     world.shell(CERTIFICATE).await;

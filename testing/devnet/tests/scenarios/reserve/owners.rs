@@ -24,6 +24,7 @@ const RECOVERY: u64 = 200;
 const COIN: u64 = 1_000 * SOMPI_PER_KAS;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only companions"]
 async fn a_rehearsal_needs_every_key_and_leaves_real_funds_at_the_cold_address() {
     let owners = Owners::start().await;
     let (new, rehearsal) = (owners.run(&step(NEW)).await, step("Rehearse"));

@@ -49,6 +49,7 @@ struct Thief<'a> {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only companions"]
 async fn a_thief_who_races_the_lock_gets_at_most_the_stated_bound_and_the_owners_get_the_rest() {
     let outcome = theft(0).await;
 

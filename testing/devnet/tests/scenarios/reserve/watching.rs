@@ -53,6 +53,7 @@ async fn a_payment_waits_for_its_refill_which_every_member_marks_in_the_feed() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only companions"]
 async fn dust_makes_the_balances_stale_but_hides_no_spend_and_stops_no_payment() {
     let environment = vec![("IGRA_TEST_UTXO_LIMIT", "160")];
     let (world, reserve) = with_empty_reserve(Plan { environment, ..Plan::default() }).await;
@@ -88,6 +89,7 @@ async fn dust_makes_the_balances_stale_but_hides_no_spend_and_stops_no_payment()
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only companions"]
 async fn a_refill_that_a_reorganisation_moves_to_another_block_counts_once() {
     // The group has more than `low` without the refill, but not without twice its amount.
     let coins = vec![Sompi(150 * SOMPI_PER_KAS)];

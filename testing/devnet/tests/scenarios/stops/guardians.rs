@@ -8,6 +8,7 @@ use super::{ALPHA, EVERYBODY, change_policy, pays_nothing_but, plan, until_held}
 use crate::world::{FUNDS, World};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only long-tests"]
 async fn a_new_key_for_a_guardian_lifts_neither_her_freeze_nor_her_veto() {
     let mut world = World::prepare(World::node().await, plan(PolicyFile::default())).await;
     let (stolen, new) = (key_of_anna(&world, "stolen").await, key_of_anna(&world, "new").await);
