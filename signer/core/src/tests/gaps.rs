@@ -163,6 +163,35 @@ fn an_event_that_fewer_than_f_and_one_members_name_is_refused_for_ever_and_never
 }
 
 #[test]
+fn members_agree_on_a_payment_although_one_only_estimates_its_daa_score() {
+    for scores in [[40_000, 70_000], [70_000, 40_000]] {
+        let mut signer = forgetful();
+        for (from, daa_score) in [0, 2].into_iter().zip(scores) {
+            tells(&mut signer, from, vec![EndedEvent { daa_score, ..ended(1, PAID) }]);
+        }
+        assert_eq!(state(&signer, &event(1)), SessionState::Paid);
+        assert_eq!(score_of(&signer, 1), 70_000, "the lower score may be a lie");
+    }
+}
+
+#[test]
+fn the_history_lowers_a_members_own_estimate_of_a_daa_score_and_never_raises_it() {
+    for (own, kept) in [(HERE, 40_000), (200, 200)] {
+        let mut signer = forgetful();
+        signer.take(ended_there(vec![EndedEvent { daa_score: own, ..ended(1, PAID) }]));
+        for from in [0, 2] {
+            tells(&mut signer, from, vec![ended(1, PAID)]);
+        }
+        signer.restart();
+        assert_eq!(score_of(&signer, 1), kept);
+    }
+}
+
+fn score_of(signer: &Signer, id: u64) -> u64 {
+    signer.coordinator.archive.tombstone(&key(&event(id))).unwrap().daa_score
+}
+
+#[test]
 fn an_event_is_not_disputed_any_more_once_the_chain_shows_it() {
     let mut signer = forgetful();
     tells(&mut signer, 0, vec![ended(1, PAID)]);

@@ -136,11 +136,7 @@ impl<R: Rules> Coordinator<R> {
             }
             return;
         }
-        let mut said: BTreeMap<EndedEvent, Vec<MemberIndex>> = BTreeMap::new();
-        for (from, page) in &pages {
-            let within = page.ended.iter().filter(|ended| Reach::Event(ended.event) <= reach);
-            within.for_each(|ended| said.entry(*ended).or_default().push(*from));
-        }
+        let mut said = outcomes(&pages, reach, needed);
         if !self.facts().needs_history() {
             // One of f + 1 members is honest and leaves nothing out. So an event that f + 1 members leave out has not
             // ended.
@@ -175,11 +171,22 @@ impl<R: Rules> Coordinator<R> {
         self.gaps.histories.note_taken(silent, sure.len());
         for (EndedEvent { event, transaction, kind, daa_score }, _) in sure {
             self.end(event, kind, transaction, daa_score);
+            self.correct_estimate(&event, &transaction, daa_score);
             self.out.note(Note::Final { events: vec![event], transaction });
         }
         for (ended, by) in unsure.into_iter().filter(|(ended, _)| !self.archive.has_ended(&ended.event)) {
             self.events.dispute(ended.event, ended.transaction, &mut self.out);
             self.gaps.histories.note_disputed(&by);
+        }
+    }
+
+    /// Lowers the DAA score of a tombstone for which this member had only an upper bound. Otherwise it would leave the
+    /// event out when a peer asks for an interval that ends between the two scores.
+    fn correct_estimate(&mut self, event: &EventKey, transaction: &TransactionId, daa_score: u64) {
+        let is_estimate =
+            |stone: &Tombstone| stone.transaction == *transaction && stone.daa_score > daa_score;
+        if let Some(stone) = self.archive.tombstone(event).filter(is_estimate) {
+            self.out.write(self.archive.keep(Row::tombstone(event, &Tombstone { daa_score, ..stone })));
         }
     }
 
@@ -219,4 +226,25 @@ impl<R: Rules> Coordinator<R> {
         self.leave_due();
         self.turns.recheck_all();
     }
+}
+
+/// The outcomes that the pages report up to `reach`, each with the members that report it.
+///
+/// Honest members can differ in the DAA score, because one that inferred a payment from the wallet's UTXOs has only an
+/// upper bound. The highest of the `needed` lowest scores counts, so no liar can make a payment older than it is.
+fn outcomes(
+    pages: &[(MemberIndex, &History)],
+    reach: Reach,
+    needed: usize,
+) -> BTreeMap<EndedEvent, Vec<MemberIndex>> {
+    let all = pages.iter().flat_map(|(from, page)| page.ended.iter().map(|ended| (*ended, *from)));
+    let mut reports = Vec::from_iter(all.filter(|(ended, _)| Reach::Event(ended.event) <= reach));
+    reports.sort_unstable();
+    let outcome = |ended: &EndedEvent| (ended.event, ended.transaction, ended.kind);
+    let alike = reports.chunk_by(|(one, _), (other, _)| outcome(one) == outcome(other));
+    alike
+        .map(|reports| {
+            (reports[needed.min(reports.len()) - 1].0, reports.iter().map(|(_, by)| *by).collect())
+        })
+        .collect()
 }
