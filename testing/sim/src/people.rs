@@ -59,13 +59,16 @@ impl<R: Rules> World<R> {
     }
 
     /// An administrator gives up coins that are gone for good, unless the member must find this out itself. It stores
-    /// where a coin came from only for its own approvals, and only if its node still has that transaction.
+    /// where a coin came from only for its own approvals, and only if its node still has that transaction. If disks
+    /// are replaced in turn, too few peers may remember the transaction that spent the coin.
     pub(crate) fn give_up_untraced_coins(&mut self, member: MemberIndex, view: &SessionView) {
         let body = |id: &ProposalId| self.checks.bodies.get(id);
         let needs_them =
             |body: &Proposal| body.inputs.iter().any(|coin| view.missing_coins.contains(&coin.outpoint));
         let is_gone = |body: &Proposal| needs_them(body) && self.chain.is_dead(body, DEPTHS.final_);
-        let is_traceable = |id: &&ProposalId| !self.checks.untraceable.contains(&(member, **id));
+        let is_traceable = |id: &&ProposalId| {
+            !self.scenario.upheavals.disks_in_turn && !self.checks.untraceable.contains(&(member, **id))
+        };
         let mut bodies = self.checks.bodies.values().filter(|body| body.events.contains(&view.event));
         if view.missing_for >= Some(DEPTHS.final_)
             && bodies.any(is_gone)

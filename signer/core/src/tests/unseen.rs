@@ -5,6 +5,7 @@ use igra_tx::Coin;
 use super::{following::raised, sweeping::sweep_of, *};
 use crate::{
     EndedEvent, Explanation, InterventionKind, Missing, OpenState, Reason, Step, StoreWarnings, WalletUpdate,
+    messages::{AskHistory, History},
     tests::kit::ended_there,
 };
 
@@ -227,6 +228,35 @@ fn of_two_signed_transactions_for_an_event_the_coins_show_which_one_was_accepted
     let session = signer.coordinator.session(&high.events[0]).unwrap();
     assert_eq!((session.state, session.transaction), (SessionState::Paid, Some(high.transaction_id())));
     assert!(signer.coordinator.chain.unseen.is_empty());
+}
+
+#[test]
+fn change_that_another_transaction_spent_in_a_gap_can_be_declared_lost_once_the_history_is_known() {
+    let (mut signer, _, first) = assembled();
+    let small = event_of(2, 200_000_000);
+    signer.take(Input::Event(small.clone()));
+    signer.accept(1, 96, 97, &[&first]);
+    let second = approve_from_change(&mut signer, &first, &small);
+    signer.take(Input::Chain(tip_at(200)));
+    over_the_weekend(&mut signer);
+    let left = coins(&signer, &[20, 30]);
+    shows(&mut signer, &left);
+    signer.take(Input::Chain(tip_at(MONDAY + 50)));
+    shows(&mut signer, &left);
+    let lost = || Input::CoinsLost { event: key(&small), reason: "anna: a sweep spent it".to_owned() };
+    assert_eq!(signer.take(lost()).ignored(), Some(Ignored::MaybePaid));
+
+    let gap = signer.coordinator.gaps.list.open().unwrap();
+    let asked = AskHistory { from: gap.from, to: gap.to, after: None };
+    signer.greeted();
+    for from in [0, 2] {
+        signer.take(Input::PeerUp(MemberIndex(from)));
+        signer.hear(from, &Message::History(History { asked, upto: None, moved: false, ended: Vec::new() }));
+    }
+
+    assert_eq!(explained(&signer, &small).reason, Reason::CoinsMissing);
+    assert_eq!(signer.take(lost()).ignored(), None);
+    assert!(!signer.coordinator.facts().tracked(&second.id()).unwrap().is_live());
 }
 
 #[test]

@@ -6,8 +6,8 @@ use crate::{
 };
 
 impl<R: Rules> Facts<'_, R> {
-    /// Coins that live approvals of an event need, but that this member's node does not show, and that no accepted
-    /// transaction made or spent. Empty while the node is away or behind, because it may show them later.
+    /// Coins that live approvals of an event need, but that this member's node does not show, and whose absence no
+    /// accepted transaction explains. Empty while the node is away or behind, because it may show them later.
     pub(crate) fn missing_coins(&self, event: &EventKey) -> BTreeSet<Outpoint> {
         let bodies =
             self.approved_for(event).filter(|_| self.chain.synced).filter_map(|tracked| tracked.body());
@@ -45,9 +45,12 @@ impl<R: Rules> Facts<'_, R> {
 
     fn is_there(&self, outpoint: &Outpoint) -> bool {
         let spent = self.chain.spent.contains_key(outpoint) || self.archive.final_spender(outpoint).is_some();
+        // A later gap can hide the transaction that spent it.
+        let is_before_gap =
+            |record: &ChainRecord| record.is_final && self.gaps.list.end() >= Some(record.daa_score);
         spent
             || self.chain.view.coins.contains_key(outpoint)
-            || self.accepted(&outpoint.transaction).is_some()
+            || self.accepted(&outpoint.transaction).is_some_and(|record| !is_before_gap(&record))
     }
 
     /// The coins that a transaction spends, if it is known as one of the group.

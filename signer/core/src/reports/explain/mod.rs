@@ -176,7 +176,7 @@ impl Case<'_> {
                      {left} blocks"
                 )
             }
-            None => "if its sender has spent the funds elsewhere, declare the UTXO lost at each member with \
+            None => "if another transaction has spent the funds, declare the UTXO lost at each member with \
                      `igra-signer lost`; the group then pays from other UTXOs, but may pay twice if the lost \
                      UTXO reappears"
                 .to_owned(),
