@@ -206,13 +206,13 @@ impl Approve {
 
     async fn pay(&self, json: &RequestJson, payer: &mut Payer) -> Result<()> {
         let (request, progress, timeout) = (json.request()?, Progress::new(), Duration::from(self.timeout));
-        send(&mut payer.signers, json).await?;
+        let witnesses = payer.witnesses_at_hand().await;
+        send(&mut payer.signers, witnesses, json).await?;
         progress.done("sent to the group");
         if !timeout.is_zero() {
             let key = request.event_key(payer.wallet.network);
-            let witnesses = payer.witnesses_at_hand().await;
             let event = follow::until_settled(&mut payer.signers, witnesses, key, timeout, &progress).await?;
-            let event = known_ids::confirm(payer, &request, event).await?;
+            let event = known_ids::confirm(payer, &request, &event).await?;
             println!("settled, transaction {}", transaction_of(&event));
         }
         Ok(())

@@ -11,6 +11,7 @@ use igra_api::{ErrorCode, EventAnswer};
 use igra_core::SessionState;
 use igra_events::{Request, RequestJson, list};
 use igra_group::Sompi;
+use igra_tx::EventKey;
 use serde_json::json;
 
 use crate::{
@@ -126,7 +127,8 @@ impl Pay {
             return self.print_manifest(&payer, request);
         }
         let signed = payer.source.sign(payer.wallet, request.clone())?;
-        let (id, progress) = (&request.id, Progress::new());
+        // A member could respond with the key of another request, so the key never comes from a response.
+        let (id, key, progress) = (&request.id, request.event_key(payer.wallet.network), Progress::new());
         let known = match known_ids::ask_all(&mut payer, &request.source, id).await {
             Err(error) if is_refusal(&error, ErrorCode::Forbidden) && timeout.is_zero() => {
                 progress
@@ -135,12 +137,16 @@ impl Pay {
             }
             known => known?,
         };
+        let witnesses = payer.witnesses_at_hand().await;
+        let end = agreed_end(&known, witnesses);
+        let paid = end.filter(|event| is_done(event.state));
+        let is_void = end.is_some_and(|event| event.state == SessionState::Void);
         let stops = stops_of(&known);
         // The error for a void request names its stops.
-        if !stops.is_empty() && known.iter().all(|event| event.state != SessionState::Void) {
+        if !stops.is_empty() && !is_void {
             progress.warn(describe(id, &stops));
         }
-        self.refuse_unnamed_repeat(id, &known)?;
+        self.refuse_unnamed_repeat(id, &known, paid)?;
         if known.is_empty() {
             surplus::check(&payer, &request)?;
         }
@@ -150,7 +156,7 @@ impl Pay {
         let is_taken = known.iter().any(is_other);
         // A repeated command needs no confirmation for a request that it cannot cause any more.
         let sent = known.iter().filter(|event| event.is_known() || event.state == SessionState::Void);
-        let is_new = sent.count() <= payer.members / 2 && !known.iter().any(|it| is_done(it.state));
+        let is_new = sent.count() <= payer.members / 2 && paid.is_none();
         let consent = is_new.then_some(&mut self.consent);
         if let Some(old) = &self.replaces {
             if is_taken {
@@ -160,23 +166,22 @@ impl Pay {
         } else if let Some(consent) = consent {
             check_originals(&mut payer, id, consent).await?;
         }
-        let witnesses = payer.witnesses_at_hand().await;
-        if agreed_end(&known, witnesses).is_some_and(|event| is_done(event.state)) {
-            let event = known_ids::confirmed(&payer, &request, known)?;
+        if let Some(paid) = paid {
+            let event = known_ids::confirmed(&payer, &request, paid, &known)?;
             progress.warn(format!("{id} was paid earlier, so nothing is paid now"));
-            return self.show(&fees::complete(&mut payer.signers, event).await, id, true);
+            return self.show(&fees::complete(&mut payer.signers, event).await, id, key, true);
         }
-        if is_taken && known.iter().any(|event| event.state == SessionState::Void) {
+        if is_taken && is_void {
             bail!(Voided(advice(&mut payer, id).await));
         }
         ensure!(!is_taken, "the group has another payment with the id {id}.\n{SAME_ID}");
         if signed.approvals.len() < payer.source.needed {
             return save(&signed, id, payer.source.needed);
         }
-        let mut event = send(&mut payer.signers, &signed).await?;
+        let mut event = send(&mut payer.signers, witnesses, &signed).await?;
         let paid_earlier = is_done(event.state);
         if paid_earlier {
-            self.refuse_unnamed_repeat(id, std::slice::from_ref(&event))?;
+            self.refuse_unnamed_repeat(id, std::slice::from_ref(&event), Some(&event))?;
             progress.warn(format!("{id} was paid earlier, so nothing is paid now"));
         } else if event.state != SessionState::Void {
             if stops.is_empty() {
@@ -186,28 +191,31 @@ impl Pay {
             progress.warn(Voided(advice(&mut payer, id).await).to_string());
         }
         if !timeout.is_zero() {
-            event =
-                match follow::until_settled(&mut payer.signers, witnesses, event.event, timeout, &progress)
-                    .await
-                {
-                    Err(error) if error.is::<Voided>() => bail!(Voided(advice(&mut payer, id).await)),
-                    settled => settled?,
-                };
-            event = known_ids::confirm(&mut payer, &request, event).await?;
+            event = match follow::until_settled(&mut payer.signers, witnesses, key, timeout, &progress).await
+            {
+                Err(error) if error.is::<Voided>() => bail!(Voided(advice(&mut payer, id).await)),
+                settled => settled?,
+            };
+            event = known_ids::confirm(&mut payer, &request, &event).await?;
             event = fees::complete(&mut payer.signers, event).await;
         }
-        self.show(&event, id, paid_earlier)
+        self.show(&event, id, key, paid_earlier)
     }
 
     /// Without an id, nobody can tell a repeated command from next month's payment. A success would hide that the second
-    /// one is not paid.
-    fn refuse_unnamed_repeat(&self, id: &str, known: &[EventAnswer]) -> Result<()> {
+    /// one is not paid. `paid` is the payment on which enough members agree.
+    fn refuse_unnamed_repeat(
+        &self,
+        id: &str,
+        known: &[EventAnswer],
+        paid: Option<&EventAnswer>,
+    ) -> Result<()> {
         use SessionState::{Denied, Expired, Void};
         let is_unnamed = self.id.is_none() && self.replaces.is_none();
-        let taken =
-            known.iter().filter(|event| is_unnamed && !matches!(event.state, Denied | Expired | Void));
-        let Some(event) = taken.max_by_key(|event| is_done(event.state)) else { return Ok(()) };
-        let fate = match event.transaction.as_ref().filter(|_| is_done(event.state)) {
+        if !is_unnamed || known.iter().all(|event| matches!(event.state, Denied | Expired | Void)) {
+            return Ok(());
+        }
+        let fate = match paid.and_then(|event| event.transaction) {
             Some(transaction) => format!("was paid earlier, by the transaction {transaction}"),
             None => "was requested earlier, and may still be paid".to_owned(),
         };
@@ -263,14 +271,14 @@ impl Pay {
         Ok(())
     }
 
-    fn show(&self, event: &EventAnswer, id: &str, paid_earlier: bool) -> Result<()> {
+    fn show(&self, event: &EventAnswer, id: &str, key: EventKey, paid_earlier: bool) -> Result<()> {
         let transaction = event.transaction.map_or("none yet".to_owned(), |id| id.to_string());
         let state = event.state_name();
         match self.output {
             Output::Json => println!(
                 "{}",
                 json!({
-                    "id": id, "event": event.event, "state": state, "transaction": event.transaction,
+                    "id": id, "event": key, "state": state, "transaction": event.transaction,
                     "paidEarlier": paid_earlier, "feeSompi": event.fee_sompi, "feeSharedBy": event.fee_shared_by,
                 })
             ),

@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result, anyhow, bail};
 use igra_api::{ErrorCode, EventAnswer, EventQuery, Refusal, routes};
 use igra_config::text::visible;
 use igra_core::SessionState;
@@ -111,11 +111,20 @@ pub fn is_done(state: SessionState) -> bool {
     matches!(state, SessionState::Settled | SessionState::Paid)
 }
 
-/// Sends a request to the first member that takes it.
-pub async fn send(signers: &mut [Signer], request: &RequestJson) -> Result<EventAnswer> {
+/// Sends a request to the first member that takes it. A member that responds with an end may have dropped the request, so
+/// the next one gets it too, until `witnesses` members show that end.
+pub async fn send(signers: &mut [Signer], witnesses: usize, request: &RequestJson) -> Result<EventAnswer> {
     let (submission, mut last) = (Submission::Request(request.clone()), None);
+    let mut ends: Vec<EventAnswer> = Vec::new();
     for signer in signers {
         match signer.call(routes::SUBMIT, &submission).await {
+            Ok(receipt) if has_ended(receipt.state) => {
+                ends.push(receipt.into());
+                if let Some(end) = agreed_end(&ends, witnesses) {
+                    return Ok(end.clone());
+                }
+                last = Some(anyhow!(unconfirmed_end(witnesses)));
+            }
             Ok(receipt) => return Ok(receipt.into()),
             // This member knows only that the id was paid. Another one may know more.
             Err(error) if is_refusal(&error, ErrorCode::PaymentUnknown) => last = Some(error),
@@ -146,7 +155,7 @@ pub async fn until_settled(
     loop {
         let is_late = began.elapsed() > timeout;
         let why = match first_answer(signers, routes::EVENT.of(key), &()).await {
-            Ok(event) if is_done(event.state) || event.state == SessionState::Void => {
+            Ok(event) if has_ended(event.state) => {
                 let mut views = vec![event];
                 if witnesses > 1 {
                     views.extend(other_views(signers, key).await);
@@ -158,9 +167,7 @@ pub async fn until_settled(
                         let stopped = format!("{}. {ASK_FIRST}", describe("It", &stops));
                         bail!(Voided(if stops.is_empty() { SEE_WHY.to_owned() } else { stopped }))
                     }
-                    None => {
-                        format!("a member says that the request has ended, and {witnesses} must confirm that")
-                    }
+                    None => unconfirmed_end(witnesses),
                 }
             }
             // A payment that is under way needs no second opinion.
@@ -176,6 +183,14 @@ pub async fn until_settled(
         progress.doing(why);
         tokio::time::sleep(EVERY).await;
     }
+}
+
+fn has_ended(state: SessionState) -> bool {
+    is_done(state) || state == SessionState::Void
+}
+
+fn unconfirmed_end(witnesses: usize) -> String {
+    format!("a member says that the request has ended, and {witnesses} must confirm that")
 }
 
 /// Calls `each` with the events of a query, page by page. Returns whether these were all.

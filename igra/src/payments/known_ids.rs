@@ -1,6 +1,6 @@
 //! Asks all members what they know of one id, so that `igra` neither pays it again nor reports another payment as this one.
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Result, bail};
 use futures::future::join_all;
 use igra_api::EventAnswer;
 use igra_events::{Request, event_key};
@@ -29,29 +29,29 @@ pub fn under_former_source(id: &str, source: &str, event: &EventAnswer) -> Strin
     }
 }
 
-/// Of the members' answers for a paid id, the one that shows best that this request was paid. Fails if none shows it.
+/// `paid` is the payment of an id on which enough members agree. Of the views with its transaction, this returns the one that
+/// shows best that this request was paid. Fails if none shows it.
 pub fn confirmed(
     payer: &Payer,
     request: &Request,
-    events: impl IntoIterator<Item = EventAnswer>,
+    paid: &EventAnswer,
+    views: &[EventAnswer],
 ) -> Result<EventAnswer> {
     let likeness = |event: &EventAnswer| Likeness::of(event, request, payer.wallet.network);
-    let paid = events.into_iter().filter(|event| is_done(event.state));
-    let event =
-        paid.max_by_key(likeness).context("none of the queried members reports the request as paid")?;
-    match likeness(&event).doubt(&request.id, &transaction_of(&event)) {
+    let agreeing = views
+        .iter()
+        .filter(|view| is_done(view.state) && paid.transaction.is_none_or(|id| view.transaction == Some(id)));
+    let event = agreeing.fold(paid, |best, view| if likeness(view) > likeness(best) { view } else { best });
+    match likeness(event).doubt(&request.id, &transaction_of(event)) {
         Some(doubt) => bail!(doubt),
-        None => Ok(event),
+        None => Ok(event.clone()),
     }
 }
 
-/// The same for one member's answer. The others are asked if that one leaves a doubt.
-pub async fn confirm(payer: &mut Payer, request: &Request, event: EventAnswer) -> Result<EventAnswer> {
-    if Likeness::of(&event, request, payer.wallet.network) == Likeness::Same {
-        return Ok(event);
-    }
-    let others = ask_all(payer, &request.source, &request.id).await.unwrap_or_default();
-    confirmed(payer, request, [event].into_iter().chain(others))
+/// The same with the current views of all members, because one member could hide that the id has paid something else.
+pub async fn confirm(payer: &mut Payer, request: &Request, paid: &EventAnswer) -> Result<EventAnswer> {
+    let views = ask_all(payer, &request.source, &request.id).await.unwrap_or_default();
+    confirmed(payer, request, paid, &views)
 }
 
 /// What each member has under an id. Fails only if no member answers.
