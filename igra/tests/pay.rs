@@ -55,6 +55,15 @@ async fn an_end_in_the_receipts_of_two_members_counts() {
 }
 
 #[tokio::test]
+async fn a_void_request_fails_the_command_without_waiting_too() {
+    let script: Script = |_, _| Some(view("rent", "void"));
+
+    let error = pay("--id rent --timeout 0s", script).await.unwrap_err();
+
+    assert!(error.contains("never be paid"), "{error}");
+}
+
+#[tokio::test]
 async fn a_receipt_with_the_key_of_an_earlier_payment_does_not_settle_this_one() {
     let script: Script = |_, asked| match asked {
         Asked::Submit => Some(view("last-rent", "verified")),

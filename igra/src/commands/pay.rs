@@ -188,7 +188,8 @@ impl Pay {
                 progress.done(format!("requested {} with the id {id}", request.amount));
             }
         } else if timeout.is_zero() {
-            progress.warn(Voided(advice(&mut payer, id).await).to_string());
+            self.show(&event, id, key, false)?;
+            bail!(Voided(advice(&mut payer, id).await));
         }
         if !timeout.is_zero() {
             event = match follow::until_settled(&mut payer.signers, witnesses, key, timeout, &progress).await
