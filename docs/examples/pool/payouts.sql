@@ -1,25 +1,35 @@
 -- Adds payouts with ids to a pool's PostgreSQL database. See docs/guides/pay-miners.md.
 
--- Your pool already has such a table. If its names differ, change them in the two procedures.
+-- Your pool already has such a table. If its names differ, change them here and in the Python files.
 CREATE TABLE IF NOT EXISTS balances (
     address text PRIMARY KEY,
     amount numeric(28, 12) NOT NULL
 );
 
-CREATE SEQUENCE payout_numbers;
-
+-- Each miner's payouts are numbered without gaps. A restored database therefore repeats the ids that it has lost, and the
+-- group pays no id twice. Never delete a miner's latest payout.
 CREATE TABLE payouts (
-    id text PRIMARY KEY DEFAULT 'payout-' || nextval('payout_numbers'),
+    id text PRIMARY KEY GENERATED ALWAYS AS ('payout-' || number::text || '-' || address) STORED,
     address text NOT NULL,
+    number integer NOT NULL,
     amount numeric(24, 8) NOT NULL CHECK (amount > 0),
     created timestamptz NOT NULL DEFAULT now(),
     state text NOT NULL DEFAULT 'open' CHECK (state IN ('open', 'paid', 'void', 'refunded', 'withheld')),
     transaction text,
-    problem text
+    problem text,
+    UNIQUE (address, number)
 );
 
 -- While the group cannot pay, new earnings stay in the balances, so a list never has more lines than there are miners.
 CREATE UNIQUE INDEX one_open_payout ON payouts (address) WHERE state = 'open';
+
+-- A run reads these rows, and not the whole history.
+CREATE INDEX unpaid_payouts ON payouts (state) WHERE state IN ('open', 'void', 'withheld');
+
+-- The number of the miner's open payout, or else of the next one.
+CREATE FUNCTION current_number(miner text) RETURNS integer LANGUAGE sql STABLE AS $$
+    SELECT coalesce(max(number), 0) + 1 FROM payouts WHERE address = miner AND state <> 'open'
+$$;
 
 -- Moves each balance of at least 1 KAS into a new payout. The remainder below one sompi stays in the balance.
 -- So does the part above 10 000 KAS, because one payout above the policy's spending limit would stop the whole list.
@@ -30,14 +40,15 @@ CREATE PROCEDURE create_payouts() LANGUAGE sql AS $$
     WITH due AS (
         SELECT address, least(trunc(amount, 8), 10000) AS amount
         FROM balances
-        WHERE amount >= 1 AND address NOT IN (SELECT address FROM payouts WHERE state = 'open')
+        -- The group may never have seen a withheld payout, so a later one would leave a gap in its numbers.
+        WHERE amount >= 1 AND address NOT IN (SELECT address FROM payouts WHERE state IN ('open', 'withheld'))
         FOR UPDATE
     ), debited AS (
         UPDATE balances SET amount = balances.amount - due.amount
         FROM due WHERE balances.address = due.address
         RETURNING due.address, due.amount
     )
-    INSERT INTO payouts (address, amount) SELECT address, amount FROM debited;
+    INSERT INTO payouts (address, number, amount) SELECT address, current_number(address), amount FROM debited;
 $$;
 
 -- Returns the void payouts to the balances. No other state proves that the group will never pay an id.

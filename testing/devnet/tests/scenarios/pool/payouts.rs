@@ -27,6 +27,8 @@ const MINERS: u64 = 1_000;
 /// The payouts of the largest miners in each round, in KAS. None fits into one transaction of rewards.
 const LARGE: [&[u64]; 3] = [&[3_600, 1_200], &[2_700], &[1_800]];
 
+const RESTORE: &str = "If you restore the database";
+
 /// The timeout of the guide's command.
 const RUN_TIMEOUT: Duration = Duration::from_secs(8 * 60);
 
@@ -77,7 +79,8 @@ async fn overlapping_runs_pay_once_and_a_void_payout_is_paid_again_only_after_it
     let cancelled = &credits[0].0;
     site.credit(&credits[..1]).await;
     site.sql("CALL create_payouts()").await;
-    let key = EventKey::derive(Network::Simnet, "request", "desk", b"payout-1").to_string();
+    let id = format!("payout-1-{cancelled}");
+    let key = EventKey::derive(Network::Simnet, "request", "desk", id.as_bytes()).to_string();
     site.world.forbid(&[0, 1, 2], &key, "suspected fraud").await;
     for member in 0..3 {
         site.world.until_key(&key, member, |view| view["state"] == "void").await;
@@ -91,7 +94,7 @@ async fn overlapping_runs_pay_once_and_a_void_payout_is_paid_again_only_after_it
     assert!(!site.schedule().succeeds().await, "a void payout fails every run");
     assert!(site.world.coins_at(cancelled).await.is_empty());
     let listed = site.step("If a payout is not paid").await;
-    assert!(listed.contains("payout-1") && listed.contains("suspected fraud"), "{listed}");
+    assert!(listed.contains(&id) && listed.contains("suspected fraud"), "{listed}");
     site.step("If a payout is not paid").await;
     assert!(site.schedule().succeeds().await);
     assert_eq!(site.assert_paid_once(&credits).await.len(), 2);
@@ -111,6 +114,44 @@ async fn a_balance_above_the_spending_limit_is_paid_in_parts_and_stops_nobody() 
     let paid = site.sql("SELECT amount::int FROM payouts WHERE state = 'paid' ORDER BY 1").await;
     assert_eq!(paid, [["2"], ["10000"]]);
     assert_eq!(site.sql("SELECT amount::int FROM balances ORDER BY 1").await, [["0"], ["20000"]]);
+    site.world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs PostgreSQL; cargo xtask test --only companions"]
+async fn a_restored_database_pays_nobody_twice_and_is_reconciled() {
+    let site =
+        Site::start(World::node().await, Depths { coin: 1, deposit: 1, settled: 10, final_: 30 }).await;
+    site.world.fund(&[FUNDS]).await;
+    // The backup lacks the second miner, whose next list therefore has a paid id with another amount.
+    let [early, late] = [3_141_592_653_589, 2 * UNITS_PER_KAS].map(|units| [(fresh_address(), units)]);
+    let more = [(late[0].0.clone(), 5 * UNITS_PER_KAS)];
+    site.credit(&early).await;
+    site.back_up().await;
+    site.credit(&late).await;
+    assert!(site.schedule().succeeds().await);
+    site.restore().await;
+
+    let told = site.failure().await;
+
+    assert!(told.contains("from a backup") && told.contains("--reconcile"), "{told}");
+    assert!(site.sql("SELECT id FROM payouts").await.is_empty());
+    assert_eq!(site.step(RESTORE).await, "payouts recorded and debited: 1\n");
+    assert_eq!(site.step(RESTORE).await, "payouts recorded and debited: 0\n");
+    assert_eq!(site.assert_paid_once(&early).await.len(), 1);
+
+    // Larger balances keep the second miner out of the check before the list.
+    let others = Vec::from_iter((0..10).map(|_| (fresh_address(), 8 * UNITS_PER_KAS)));
+    for credits in [&late[..], &more[..], &others[..]] {
+        site.credit(credits).await;
+    }
+    let told = site.failure().await;
+
+    assert!(told.contains("from a backup") && told.contains(&late[0].0), "{told}");
+    assert_eq!(site.step(RESTORE).await, "payouts recorded and debited: 1\n");
+    assert!(site.schedule().succeeds().await);
+    let credits = [&early[..], &late[..], &more[..], &others[..]].concat();
+    assert_eq!(site.assert_paid_once(&credits).await.len(), 13);
     site.world.stop().await;
 }
 

@@ -18,7 +18,7 @@ use tokio::process::Child;
 
 use super::postgres::Postgres;
 use crate::{
-    packages::{require_key, variables},
+    packages::{require_key, variables, with_python},
     world::{Plan, World, commands},
 };
 
@@ -59,13 +59,15 @@ impl Site {
             world.fleet.group = signer.change_config(production).unwrap().group().unwrap();
         }
         require_key(&world);
+        let python = with_python(&world).await;
         world.fleet.change_policy(|policy| policy.destinations = destinations.clone()).unwrap();
         // The guide's spending limit takes the place of this one.
         start_secured(&mut world.fleet, Sompi::ZERO).await.unwrap();
         world.ready().await;
         let token = fs::read_to_string(world.fleet.folder().join("api.token")).unwrap();
         // A killed run leaves its temporary folder behind.
-        let shell = format!("{}{} export TMPDIR=\"$PWD\";", variables(&world, &token), database.variables());
+        let shell =
+            format!("{}{}{python} export TMPDIR=\"$PWD\";", variables(&world, &token), database.variables());
         let site = Self { world, shell, _database: database };
         site.step("3. Add payouts to the database").await;
         site
@@ -84,6 +86,21 @@ impl Site {
     pub fn schedule(&self) -> Run {
         let line = format!("{} {}", self.shell, commands(GUIDE, "4. Schedule the payout"));
         Run(self.world.command(&line).stdin(Stdio::null()).process_group(0).spawn().unwrap())
+    }
+
+    /// Saves the database as `backup.sql`.
+    pub async fn back_up(&self) {
+        self.shell("pg_dump --clean --file backup.sql").await;
+    }
+
+    pub async fn restore(&self) {
+        self.shell("psql -Xq --single-transaction --set ON_ERROR_STOP=1 --file backup.sql").await;
+    }
+
+    /// Runs the guide's command, which must fail. Returns its errors.
+    pub async fn failure(&self) -> String {
+        self.shell(&format!("if {} 2>&1; then exit 1; fi", commands(GUIDE, "4. Schedule the payout").trim()))
+            .await
     }
 
     /// Adds to the balances, as the pool's own software does.

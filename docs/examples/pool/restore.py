@@ -1,0 +1,65 @@
+"""Finds and records the payouts that the group has and the database lacks, as after a restore from a backup."""
+
+import csv
+import io
+import sys
+from collections.abc import Iterator
+
+from database import Row, psql
+from igra_client import Client
+
+# The table is read after the group, so it has every payout that an overlapping run has sent meanwhile.
+FIND_LOST = [
+    "CREATE TEMPORARY TABLE lost (id text, address text, number int, sompi numeric, state text, transaction text, problem text)",
+    "COPY lost FROM STDIN (FORMAT csv)",
+    "LOCK TABLE payouts IN EXCLUSIVE MODE",
+    "DELETE FROM lost USING payouts WHERE lost.id = payouts.id AND (sompi IS NULL OR sompi = amount * 1e8)",
+]
+
+# An open payout with another amount than the group's was created after the restore, and gives way.
+RECORD_LOST = [
+    """
+    WITH removed AS (DELETE FROM payouts WHERE state = 'open' AND id IN (SELECT id FROM lost) RETURNING address, amount)
+    UPDATE balances SET amount = balances.amount + removed.amount FROM removed WHERE balances.address = removed.address
+    """,
+    """
+    INSERT INTO payouts (address, number, amount, state, transaction, problem)
+    SELECT address, number, sompi * 1e-8, state, transaction, problem FROM lost
+    """,
+    """
+    UPDATE balances SET amount = amount - total
+    FROM (SELECT address, sum(sompi) * 1e-8 AS total FROM lost GROUP BY address) AS debits
+    WHERE balances.address = debits.address
+    """,
+]
+
+
+def stop_if_restored(client: Client, miners: str) -> None:
+    # A miner's open payout may be in the backup, so the one after it counts too.
+    if lost := psql(*FIND_LOST, "SELECT min(id) FROM lost", rows=at_group(client, miners, most=2)).strip():
+        sys.exit(
+            f"the group has {lost}, which the table payouts lacks or has with another amount, so the database is from a "
+            "backup. Nothing was sent. Credit the earnings since the backup again, and run this command once with --reconcile"
+        )
+
+
+def reconcile(client: Client) -> None:
+    rows = list(at_group(client, "balances"))
+    if pending := psql(*FIND_LOST, "SELECT min(id) FROM lost WHERE sompi IS NULL", rows=rows).strip():
+        sys.exit(f"the outcome or the amount of {pending} is not known, and `igra why` says why. Repeat this command later")
+    print("payouts recorded and debited:", int(psql(*FIND_LOST, *RECORD_LOST, "SELECT count(*) FROM lost", rows=rows)))
+
+
+def at_group(client: Client, miners: str, most: int = sys.maxsize) -> Iterator[Row]:
+    """The group's payouts to each miner in the SQL `FROM miners`, from the miner's current number on."""
+    current = psql(f"COPY (SELECT address, current_number(address) FROM {miners}) TO STDOUT (FORMAT csv)")
+    for address, first in csv.reader(io.StringIO(current)):
+        for number in range(int(first), int(first) + most):
+            id = f"payout-{number}-{address}"
+            payment = client.payment(id)
+            if not (payment and payment.is_known):
+                break
+            # Until a payment has ended, its amount is the word of one member.
+            sompi = payment.amount_sompi if payment.is_paid or payment.is_final else None
+            problem = "; ".join(stop.reason for stop in payment.stops or ())
+            yield id, address, number, sompi, "paid" if payment.is_paid else "void", payment.transaction, problem
