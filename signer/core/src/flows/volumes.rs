@@ -47,6 +47,8 @@ impl<R: Rules> Coordinator<R> {
     /// may lower that amount.
     pub(crate) fn spend_as_told(&mut self, payment: PastPayment, daa_score: u64) {
         let PastPayment { event, amount, recipient, source } = payment;
+        // This signer may have ended the event under an estimated score.
+        let daa_score = self.archive.tombstone(&event).map_or(daa_score, |stone| stone.daa_score);
         let is_counted = self.chain.link(&event).is_some()
             || self.policy.volumes.reserved(&event).is_some()
             || self.archive.has(Family::Paid, &paid_key(daa_score, &event));

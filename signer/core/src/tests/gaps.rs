@@ -170,25 +170,23 @@ fn members_agree_on_a_payment_although_one_only_estimates_its_daa_score() {
             tells(&mut signer, from, vec![EndedEvent { daa_score, ..ended(1, PAID) }]);
         }
         assert_eq!(state(&signer, &event(1)), SessionState::Paid);
-        assert_eq!(score_of(&signer, 1), 70_000, "the lower score may be a lie");
+        let stone = signer.coordinator.archive.tombstone(&key(&event(1))).unwrap();
+        assert_eq!(stone.daa_score, 70_000, "the lower score may be a lie");
     }
 }
 
 #[test]
-fn the_history_lowers_a_members_own_estimate_of_a_daa_score_and_never_raises_it() {
-    for (own, kept) in [(HERE, 40_000), (200, 200)] {
-        let mut signer = forgetful();
-        signer.take(ended_there(vec![EndedEvent { daa_score: own, ..ended(1, PAID) }]));
-        for from in [0, 2] {
-            tells(&mut signer, from, vec![ended(1, PAID)]);
-        }
-        signer.restart();
-        assert_eq!(score_of(&signer, 1), kept);
+fn a_member_tells_no_interval_that_ends_before_its_own_gap_does() {
+    let mut signer = away();
+    for (from, daa_score) in [(0, 40_000), (2, HERE)] {
+        tells(&mut signer, from, vec![EndedEvent { daa_score, ..ended(1, PAID) }]);
     }
-}
+    signer.take(Input::Chain(tip_at(HERE + 100)));
 
-fn score_of(signer: &Signer, id: u64) -> u64 {
-    signer.coordinator.archive.tombstone(&key(&event(id))).unwrap().daa_score
+    for (to, pages) in [(50_000, 0), (HERE, 1)] {
+        let step = signer.hear(0, &Message::AskHistory(AskHistory { to, ..asked() }));
+        assert_eq!(histories_told(&step).len(), pages, "up to {to}");
+    }
 }
 
 #[test]
@@ -574,7 +572,8 @@ fn a_new_store_beside_an_emptied_wallet_learns_from_the_others_that_its_group_is
     assert_eq!(signer.coordinator.knows_ended_through(), Ok(HERE - 30));
     assert_eq!(signer.take(Input::Event(event(1))).ignored(), Some(Ignored::FinalEvent));
     assert!(signer.coordinator.readiness.past.moved);
-    let ask = Message::AskHistory(AskHistory { to: HERE - 30, ..asked });
+    signer.take(Input::Chain(tip_at(HERE + 30)));
+    let ask = Message::AskHistory(asked);
     assert_eq!(histories_told(&signer.hear(0, &ask))[0].ended, [ended(1, PAID)]);
 }
 

@@ -230,8 +230,8 @@ fn of_two_signed_transactions_for_an_event_the_coins_show_which_one_was_accepted
     assert!(signer.coordinator.chain.unseen.is_empty());
 }
 
-#[test]
-fn change_that_another_transaction_spent_in_a_gap_can_be_declared_lost_once_the_history_is_known() {
+/// A signer that has approved a payment from final change. The change is gone after a gap.
+fn without_its_change() -> (Signer, VerifiedEvent, Proposal) {
     let (mut signer, _, first) = assembled();
     let small = event_of(2, 200_000_000);
     signer.take(Input::Event(small.clone()));
@@ -243,20 +243,60 @@ fn change_that_another_transaction_spent_in_a_gap_can_be_declared_lost_once_the_
     shows(&mut signer, &left);
     signer.take(Input::Chain(tip_at(MONDAY + 50)));
     shows(&mut signer, &left);
-    let lost = || Input::CoinsLost { event: key(&small), reason: "anna: a sweep spent it".to_owned() };
-    assert_eq!(signer.take(lost()).ignored(), Some(Ignored::MaybePaid));
-
-    let gap = signer.coordinator.gaps.list.open().unwrap();
-    let asked = AskHistory { from: gap.from, to: gap.to, after: None };
     signer.greeted();
+    for other in [0, 2] {
+        signer.take(Input::PeerUp(MemberIndex(other)));
+    }
+    (signer, small, second)
+}
+
+fn lost(event: &VerifiedEvent) -> Input {
+    Input::CoinsLost { event: key(event), reason: "anna: a sweep spent it".to_owned() }
+}
+
+fn the_gap(signer: &Signer) -> AskHistory {
+    let gap = signer.coordinator.gaps.list.0[0];
+    AskHistory { from: gap.from, to: gap.to, after: None }
+}
+
+#[test]
+fn change_that_another_transaction_spent_in_a_gap_can_be_declared_lost_once_the_history_is_known() {
+    let (mut signer, event, payment) = without_its_change();
+    assert_eq!(signer.take(lost(&event)).ignored(), Some(Ignored::MaybePaid));
+
+    let page = History { asked: the_gap(&signer), upto: None, moved: false, ended: Vec::new() };
     for from in [0, 2] {
-        signer.take(Input::PeerUp(MemberIndex(from)));
-        signer.hear(from, &Message::History(History { asked, upto: None, moved: false, ended: Vec::new() }));
+        signer.hear(from, &Message::History(page.clone()));
     }
 
-    assert_eq!(explained(&signer, &small).reason, Reason::CoinsMissing);
-    assert_eq!(signer.take(lost()).ignored(), None);
-    assert!(!signer.coordinator.facts().tracked(&second.id()).unwrap().is_live());
+    assert_eq!(explained(&signer, &event).reason, Reason::CoinsMissing);
+    assert_eq!(signer.take(lost(&event)).ignored(), None);
+    assert!(!signer.coordinator.facts().tracked(&payment.id()).unwrap().is_live());
+}
+
+#[test]
+fn the_coins_of_a_disputed_payment_are_not_lost() {
+    let (mut signer, event, payment) = without_its_change();
+    let (transaction, kind) = (payment.transaction_id(), igra_tx::ProposalKind::Pay);
+    signer.take(ended_there(vec![EndedEvent { event: key(&event), transaction, kind, daa_score: 0 }]));
+    let page = History { asked: the_gap(&signer), upto: None, moved: false, ended: Vec::new() };
+    for from in [0, 2] {
+        signer.hear(from, &Message::History(page.clone()));
+    }
+
+    assert_ne!(explained(&signer, &event).reason, Reason::CoinsMissing);
+    assert_eq!(signer.take(lost(&event)).ignored(), Some(Ignored::MaybePaid));
+}
+
+#[test]
+fn a_member_with_a_payment_in_doubt_does_not_tell_its_peers_that_nothing_was_paid() {
+    let (mut signer, event, _) = without_its_change();
+    signer.take(Input::HistoryKnown { through: MONDAY, reason: "anna: all were down".to_owned() });
+    let ask = Message::AskHistory(the_gap(&signer));
+
+    assert_eq!(signer.hear(0, &ask).ignored(), Some(Ignored::NotFollowed));
+    signer.take(paid(&event));
+    assert_eq!(signer.hear(2, &ask).ignored(), None);
 }
 
 #[test]

@@ -7,10 +7,13 @@ use crate::{
 
 impl<R: Rules> Facts<'_, R> {
     /// Coins that live approvals of an event need, but that this member's node does not show, and whose absence no
-    /// accepted transaction explains. Empty while the node is away or behind, because it may show them later.
+    /// accepted transaction explains. Empty while the node is away or behind, because it may show them later, and for
+    /// a disputed event, whose own payment may have spent them.
     pub(crate) fn missing_coins(&self, event: &EventKey) -> BTreeSet<Outpoint> {
-        let bodies =
-            self.approved_for(event).filter(|_| self.chain.synced).filter_map(|tracked| tracked.body());
+        if !self.chain.synced || self.events.disputed.contains_key(event) {
+            return BTreeSet::new();
+        }
+        let bodies = self.approved_for(event).filter_map(|tracked| tracked.body());
         let mut open: Vec<Outpoint> = bodies.flat_map(Proposal::outpoints).collect();
         let (mut seen, mut missing) = (BTreeSet::new(), BTreeSet::new());
         while let Some(outpoint) = open.pop() {

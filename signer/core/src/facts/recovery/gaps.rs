@@ -11,13 +11,19 @@ impl<R: Rules> Facts<'_, R> {
     }
 
     /// Whether this member knows every event that ended in an interval, from its node or because it was told. Both ends
-    /// are included. An answer would leave out disputed events and payments whose end nobody saw.
+    /// are included. An answer would leave out disputed events and payments whose end nobody saw. It could also leave out
+    /// a payment in a gap, unless the interval reaches the end of the last gap, which is the upper bound of its DAA score.
     pub(crate) fn knows_history(&self, from: u64, to: u64) -> bool {
-        let is_sure = self.events.disputed.is_empty() && self.chain.unseen.is_empty();
+        let is_sure = || {
+            self.events.disputed.is_empty()
+                && self.chain.unseen.is_empty()
+                && self.gaps.list.end() <= Some(to)
+                && !self.events.sessions.keys().any(|event| self.maybe_paid(event).is_some())
+        };
         to <= self.final_point()
             && self.readiness.first_start != FirstStart::Undecided
             && self.on_trust() < Some(from)
-            && self.gaps.list.touching(from, to).all(|gap| gap.known == Known::Told && is_sure)
+            && self.gaps.list.touching(from, to).all(|gap| gap.known == Known::Told && is_sure())
     }
 
     /// The payment that ended an event, as long as the store keeps it for the spending limits.

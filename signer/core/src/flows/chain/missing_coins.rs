@@ -13,23 +13,25 @@ const NOBODY: TransactionId = TransactionId::from_bytes([0; 32]);
 
 impl<R: Rules> Coordinator<R> {
     pub(crate) fn on_coins_lost(&mut self, event: EventKey, reason: String) -> Result<(), Ignored> {
-        if self.facts().maybe_paid(&event).is_some() {
+        let facts = self.facts();
+        let missing = facts.missing_coins(&event);
+        let mut dead = facts.rivals_of(&NOBODY, &Vec::from_iter(missing.iter().copied()));
+        dead.retain(|id| facts.killed_by(id, |coin| missing.contains(coin).then_some(NOBODY)).is_some());
+        // The payment of another event may be what spent the coin.
+        let is_in_doubt =
+            |event: &EventKey| self.events.disputed.contains_key(event) || facts.maybe_paid(event).is_some();
+        let mut affected = dead.iter().filter_map(|id| facts.tracked(id));
+        if is_in_doubt(&event) || affected.any(|tracked| tracked.events().iter().any(is_in_doubt)) {
             return Err(Ignored::MaybePaid);
         }
-        let missing = self.facts().missing_coins(&event);
         if missing.is_empty() {
             return Err(Ignored::NothingLost);
         }
-        if self.facts().missing_for(&missing) < Some(self.setup.group.depths().final_) {
+        if facts.missing_for(&missing) < Some(self.setup.group.depths().final_) {
             return Err(Ignored::MissingTooShort);
         }
-        let spends: Vec<Outpoint> = missing.iter().copied().collect();
-        for id in self.facts().rivals_of(&NOBODY, &spends) {
-            if let Some(by) =
-                self.facts().killed_by(&id, |outpoint| missing.contains(outpoint).then_some(NOBODY))
-            {
-                self.note_dead(id, by);
-            }
+        for id in dead {
+            self.note_dead(id, NOBODY);
         }
         let about = missing.iter().map(Outpoint::to_string).collect::<Vec<_>>().join(", ");
         self.intervene(InterventionKind::CoinsLost, about, reason);

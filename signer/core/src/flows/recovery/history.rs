@@ -171,22 +171,11 @@ impl<R: Rules> Coordinator<R> {
         self.gaps.histories.note_taken(silent, sure.len());
         for (EndedEvent { event, transaction, kind, daa_score }, _) in sure {
             self.end(event, kind, transaction, daa_score);
-            self.correct_estimate(&event, &transaction, daa_score);
             self.out.note(Note::Final { events: vec![event], transaction });
         }
         for (ended, by) in unsure.into_iter().filter(|(ended, _)| !self.archive.has_ended(&ended.event)) {
             self.events.dispute(ended.event, ended.transaction, &mut self.out);
             self.gaps.histories.note_disputed(&by);
-        }
-    }
-
-    /// Lowers the DAA score of a tombstone for which this member had only an upper bound. Otherwise it would leave the
-    /// event out when a peer asks for an interval that ends between the two scores.
-    fn correct_estimate(&mut self, event: &EventKey, transaction: &TransactionId, daa_score: u64) {
-        let is_estimate =
-            |stone: &Tombstone| stone.transaction == *transaction && stone.daa_score > daa_score;
-        if let Some(stone) = self.archive.tombstone(event).filter(is_estimate) {
-            self.out.write(self.archive.keep(Row::tombstone(event, &Tombstone { daa_score, ..stone })));
         }
     }
 
