@@ -142,8 +142,8 @@ impl Pay {
         let paid = end.filter(|event| is_done(event.state));
         let is_void = end.is_some_and(|event| event.state == SessionState::Void);
         let stops = stops_of(&known);
-        // The error for a void request names its stops.
-        if !stops.is_empty() && !is_void {
+        // The error for a void request names its stops, and those of a paid one came too late.
+        if !stops.is_empty() && end.is_none() {
             progress.warn(describe(id, &stops));
         }
         self.refuse_unnamed_repeat(id, &known, paid)?;

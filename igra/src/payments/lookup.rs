@@ -16,7 +16,7 @@ use serde_json::{Value, json};
 use crate::{
     connect::Signer,
     payments::{
-        follow::{REPLACE, event_json, summary},
+        follow::{REPLACE, event_json, is_done, summary},
         replacements::Replacement,
         stops::{ASK_FIRST, describe, stops_of},
         views::view_of,
@@ -243,12 +243,20 @@ impl Payment {
         match &self.replacement {
             Some(replacement) => println!("\n{}", replacement.advice()),
             None if !stops.is_empty() => {
-                let has_ended = self.is_void() || self.events().any(|it| it.state == SessionState::Expired);
-                let advice = if has_ended { format!(" {ASK_FIRST}.") } else { String::new() };
-                println!("\n{}.{advice}", describe("The request", &stops));
+                println!("\n{}.{}", describe("The request", &stops), self.effect_of_stops());
             }
             None if self.is_void() => println!("\n{REPLACE}. A bridge message cannot be replaced."),
             None => {}
+        }
+    }
+
+    fn effect_of_stops(&self) -> String {
+        if self.events().any(|it| is_done(it.state)) {
+            " That came too late: a member shows it as paid, so do not pay it again.".to_owned()
+        } else if self.is_void() || self.events().any(|it| it.state == SessionState::Expired) {
+            format!(" {ASK_FIRST}.")
+        } else {
+            String::new()
         }
     }
 
@@ -286,6 +294,19 @@ mod tests {
 
     use super::*;
     use crate::payments::replacements::arguments_for;
+
+    #[test]
+    fn a_stop_of_a_paid_request_is_shown_as_too_late() {
+        let key = event_key(Network::Simnet, "desk", "rent");
+        for (state, is_late) in [("settled", true), ("paid", true), ("void", false), ("verified", false)] {
+            let event = serde_json::from_value(json!({"event": key, "state": state})).unwrap();
+            let answers = vec![("alpha".to_owned(), Ok(Some(event)))];
+
+            let effect = Payment { key, source: None, answers, replacement: None }.effect_of_stops();
+
+            assert_eq!(effect.contains("too late"), is_late, "{state}");
+        }
+    }
 
     #[test]
     fn a_mistyped_source_is_refused() {
