@@ -295,7 +295,10 @@ impl Checks {
         if !self.is_complete(group, &id) {
             return;
         }
-        let dead = |proposal: &Proposal| chain.is_dead(proposal, DEPTHS.final_);
+        // No chain accepts a transaction with a coin that a lying node has invented.
+        let dead = |proposal: &Proposal| {
+            chain.is_dead(proposal, DEPTHS.final_) || !chain.was_possible(proposal, &BTreeSet::new())
+        };
         let Some(body) = self.bodies.get(&id) else { return };
         let others = self.partials.keys().filter(|other| **other != id && self.is_complete(group, other));
         let others = others.filter_map(|other| self.bodies.get(other));
