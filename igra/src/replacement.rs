@@ -219,7 +219,7 @@ impl<'a> SecretReplacement<'a> {
         if !vault::is_declared(self.local, self.vault.as_ref()) {
             suspension = suspension.changing(json!({"vault": self.vault}));
         }
-        // A machine keeps an immutable Secret for as long as any of its pods names it, also as a pull secret.
+        // A kubelet caches an immutable Secret for as long as any of its pods names it, also as a pull secret.
         let unused = async || {
             // An apply from Git may end the suspension at any time.
             if !self.is_suspended() {

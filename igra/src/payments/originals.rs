@@ -1,4 +1,4 @@
-//! Checks the requests that a replacement replaces: each must be void, and a stop of one needs a confirmation.
+//! Checks the originals of a replacement: each must be void, and the user must consent if one was vetoed or cancelled.
 
 use anyhow::{Result, anyhow, bail, ensure};
 use futures::future::join_all;
@@ -18,7 +18,7 @@ use crate::{
     terminal::{Progress, in_words},
 };
 
-/// An id that ends in `-replaced` is a replacement too, if an id before that suffix is known or may have been paid.
+/// The id `X-replaced` counts as a replacement of `X` if the group knows `X` or may have paid it.
 pub async fn check_originals(payer: &mut Payer, id: &str, consent: &mut Consent) -> Result<()> {
     let (source, progress) = (payer.source.name.clone(), Progress::new());
     for (place, original) in ids_before(id).enumerate() {

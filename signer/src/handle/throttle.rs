@@ -16,8 +16,8 @@ use tokio::{sync::Mutex, time::sleep};
 /// Clients are throttled if more payments than this wait for a proposal. Four transactions pay this many.
 const BACKLOG: usize = 256;
 
-/// The threshold for payments that wait for the group's change. They fill the batches while the pool of UTXOs grows, so
-/// many more may wait. It leaves a margin below the default `maxWaiting` for the requests accepted in that time.
+/// The limit for payments that wait until a change output is spendable. It is higher, because a wallet with few UTXOs
+/// keeps up only with full transactions. It is below the default `maxWaiting`, at which requests are refused.
 const AWAITING_CHANGE: usize = 4_096;
 
 /// The interval between two requests while clients are throttled. The group may be stalled for another reason, so the

@@ -90,8 +90,8 @@ pub struct Records {
 /// The accepted events that stay on disk.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct AcceptedEvents {
-    /// The transactions of these events. A proposal's `approvals` and `partials` are 1 if this signer approved or
-    /// signed it, because the records do not contain this signer's member index.
+    /// The transactions of these events. The records lack this signer's member index, so in each `Unloaded::proposal`,
+    /// bit 0 of the member masks stands for this signer until `UnloadedEvents::restore` moves it.
     pub transactions: BTreeMap<TransactionId, Unloaded>,
     /// The events of all accepted transactions.
     pub index: EventIndex,

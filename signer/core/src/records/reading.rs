@@ -77,7 +77,7 @@ impl Records {
         })
     }
 
-    /// The outpoints of others whose spending transaction the signer process must report from the start on: the inputs
+    /// The outpoints of other wallets that the signer process must watch for a spend as soon as it starts: the inputs
     /// of deposits that approved proposals build on, and of deposits that are not final.
     pub fn watched(&self) -> BTreeSet<Outpoint> {
         let is_own = |id: &TransactionId| self.chain.get(id).is_some_and(|record| record.by_group);

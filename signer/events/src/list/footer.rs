@@ -93,7 +93,7 @@ impl Footer {
                 self.count
             ));
         }
-        // The amount of a payment may equal the sum by chance, so an unknown label must stand in place of an id.
+        // A payment's amount may equal the sum by chance, so a row whose id resembles the others is not a total.
         let has_label = self.columns.id.is_some_and(|at| !row.field(at).is_empty()) && !self.has_id(row);
         let is_alone = self.count > 1 && row.filled().count() == 1 + usize::from(has_label);
         let may_be_total = words::has(&text, TOTALS) || !counts.is_empty() || is_alone;

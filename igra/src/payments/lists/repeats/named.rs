@@ -1,4 +1,4 @@
-//! Finds lines with ids of their own that a named list has paid lately.
+//! Finds lines that carry their own id, but were recently paid as part of a named list, under that list's ids.
 //!
 //! The name of that list is unknown, so its ids cannot be looked up, and only the address and the amount connect a line
 //! with its payment. Customers repeat both, so only the latest payment with the same address and amount counts. Every run
@@ -64,7 +64,7 @@ pub async fn in_recent_payments(payments: &[ListPayment], signers: &mut [Signer]
     if let Ok(page) = first_answer(signers, routes::PROVISIONAL, &query).await {
         page.items.iter().for_each(|listed| latest.note_item(&listed.item));
     }
-    // No payment depends on the ledger, and the first releases have none.
+    // Only a warning: a failing feed must not stop payments, and signers of the first releases have no feed.
     if let Err(error) = read_feed(signers, &mut latest).await {
         Progress::new()
             .warn(format!("the list was not compared with the payments of named lists: {error:#}"));
