@@ -15,8 +15,8 @@ use crate::{
     events::Submission,
 };
 
-/// The format of the lines. If you change a field, raise this number. Otherwise old lines look as if somebody had
-/// changed them.
+/// The format of the lines. If you change a field, raise this number, and let [`Line::read`] rebuild the lines of each
+/// earlier format. Otherwise old lines look as if somebody had changed them.
 pub const FORMAT: u32 = 1;
 
 const PAGE: usize = 256;
@@ -61,12 +61,11 @@ impl Line {
     }
 
     /// Parses a line of a file, and returns the entry's number and its stored bytes. None if the text is not such a
-    /// line, or if it has the current [`FORMAT`] and its fields do not match its bytes.
+    /// line, or if its fields do not match its bytes. The fields of another [`FORMAT`] cannot be checked, so they fail.
     pub fn read(text: &str) -> Option<(u64, Vec<u8>)> {
         let line: Self = serde_json::from_str(text).ok()?;
         let value = hex::decode(&line.bytes).ok()?;
-        let says_the_same = line.format != FORMAT || line == Self::of(line.entry, &value);
-        says_the_same.then_some((line.entry, value))
+        (line == Self::of(line.entry, &value)).then_some((line.entry, value))
     }
 }
 

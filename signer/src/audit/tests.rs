@@ -258,7 +258,11 @@ fn a_line_whose_fields_or_bytes_were_changed_does_not_read() {
     assert_eq!(Line::read(&text), Some((1, value)));
     for (from, to) in [("150000000", "950000000"), ("anna", "bert")] {
         assert!(text.contains(from));
-        assert_eq!(Line::read(&text.replacen(from, to, 1)), None, "{from}");
+        let changed = text.replacen(from, to, 1);
+        assert_eq!(Line::read(&changed), None, "{from}");
+        for format in ["\"format\":0", "\"format\":2"] {
+            assert_eq!(Line::read(&changed.replacen("\"format\":1", format, 1)), None, "{from}, {format}");
+        }
     }
     let at = text.find("\"bytes\":\"").unwrap() + 100;
     let flipped = [&text[..at], if &text[at..=at] == "0" { "1" } else { "0" }, &text[at + 1..]].concat();
