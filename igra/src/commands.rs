@@ -94,7 +94,7 @@ enum Command {
     #[command(after_help = freeze::EXAMPLES)]
     Freeze(freeze::Freeze),
     /// Veto one payment, as a guardian.
-    #[command(alias = "refuse", after_help = veto::EXAMPLES)]
+    #[command(after_help = veto::EXAMPLES)]
     Veto(veto::Veto),
     /// Back up a group's resources, payment history and audit logs (no keys), once or on a schedule.
     #[command(after_help = backup::EXAMPLES)]
@@ -118,11 +118,13 @@ enum Command {
     #[command(after_help = relay::EXAMPLES)]
     Relay(relay::Relay),
 
-    // Old top-level names of commands that are now subcommands. A clap alias cannot cross levels.
+    // Old names that a clap alias cannot express, mostly because the command is now a subcommand.
     #[command(flatten)]
     WithoutShow(show::Show),
     /// The same as `igra access`.
     Token(access::Token),
+    /// The same as `igra veto`, but an event key is never taken for an id.
+    Refuse(veto::Veto),
     /// The same as `igra keys create`.
     Keygen(keys::create::Create),
     /// The same as `igra keys join`.
@@ -162,6 +164,7 @@ pub async fn run() -> anyhow::Result<()> {
         Command::Reserve(command) => command.run().await,
         Command::Relay(command) => command.run().await,
         Command::Token(command) => command.run().await,
+        Command::Refuse(command) => command.preferring_key().run().await,
         Command::Keygen(command) => command.run(),
         Command::Join(command) => command.run().await,
         Command::Restore(command) => command.run().await,

@@ -173,14 +173,8 @@ async fn a_refusal_fails_for_a_mistyped_event_and_for_a_payment_that_is_made() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn an_id_that_is_the_event_key_of_another_payment_is_neither_approved_nor_vetoed() {
-    let world = guarded().await;
-    let (key, url) = (World::key("rent").to_string(), at(&world, 0));
-    for id in ["rent", &key] {
-        let pay = format!("igra pay landlord 80 --id {id} --policy alpha/policy.yaml --timeout 0s {url}");
-        world.shell(&format!("{pay} --allow-repeats")).await;
-        world.until(id, 0, |view| view["denial"]["code"] == "awaits_approvers").await;
-    }
-    let options = format!("--config alpha/config.yaml --access anna {url}");
+    let (world, key) = with_a_decoy_for_rent().await;
+    let options = format!("--config alpha/config.yaml --access anna {}", at(&world, 0));
 
     for command in ["approve --yes", "veto --reason why", "veto --reason why --unseen"] {
         let told = world.shell(&format!("! igra {command} {key} {options} 2>&1")).await;
@@ -191,6 +185,30 @@ async fn an_id_that_is_the_event_key_of_another_payment_is_neither_approved_nor_
     world.until("rent", 0, |view| view["denial"]["code"] == "refused_by_guardian").await;
     world.until(&key, 0, |view| view["denial"]["code"] == "awaits_approvers").await;
     world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_decoy_id_does_not_stop_the_released_refuse_command() {
+    let (world, key) = with_a_decoy_for_rent().await;
+
+    let options = format!("--config alpha/config.yaml --access anna {}", at(&world, 0));
+    world.shell(&format!("igra refuse {key} --reason why {options}")).await;
+
+    world.until("rent", 0, |view| view["denial"]["code"] == "refused_by_guardian").await;
+    world.until(&key, 0, |view| view["denial"]["code"] == "awaits_approvers").await;
+    world.stop().await;
+}
+
+/// Two held payments: `rent`, and one whose id is the event key of `rent`. Also returns that key.
+async fn with_a_decoy_for_rent() -> (World, String) {
+    let world = guarded().await;
+    let (key, url) = (World::key("rent").to_string(), at(&world, 0));
+    for id in ["rent", &key] {
+        let pay = format!("igra pay landlord 80 --id {id} --policy alpha/policy.yaml --timeout 0s {url}");
+        world.shell(&format!("{pay} --allow-repeats")).await;
+        world.until(id, 0, |view| view["denial"]["code"] == "awaits_approvers").await;
+    }
+    (world, key)
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
