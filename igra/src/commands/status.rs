@@ -74,9 +74,10 @@ impl Status {
         );
         let stored = &stored.unwrap_or_else(|error| Stored::Unchecked(in_words(&error)));
         let has_moved = reached.as_ref().is_ok_and(|reached| reached.seen.has_moved());
-        let cluster = &self.target.cluster.of_cluster();
+        let is_unfunded = reached.as_ref().is_ok_and(|reached| reached.is_unfunded);
+        let (health, cluster) = (&health, &self.target.cluster.of_cluster());
         let assessment =
-            Evidence { group: &group, stored, health: &health, has_moved, lacks_admin_tokens, cluster }
+            Evidence { group: &group, stored, health, has_moved, is_unfunded, lacks_admin_tokens, cluster }
                 .assessment();
         if is_text {
             println!("state    {}", assessment.state);

@@ -20,6 +20,7 @@ use crate::{
     terminal::in_words,
 };
 
+pub const UNFUNDED: &str = "cannot pay: the wallet has no funds";
 /// With one of these warnings, a member is ready for Kubernetes and still pays nothing.
 const BLOCKING: [&str; 3] = [FROZEN, HISTORY, PREDECESSOR];
 /// The reasons of the condition `Ready` that other lines of the output cover.
@@ -42,6 +43,8 @@ pub struct Evidence<'a> {
     pub health: &'a [(String, Result<Health>)],
     /// From the API, because the health checks of signers before 0.4 do not show it.
     pub has_moved: bool,
+    /// False if this person has no token with which to see the balance.
+    pub is_unfunded: bool,
     /// Whether this person must create admin tokens to resume the group.
     pub lacks_admin_tokens: bool,
     /// The flags that select the cluster.
@@ -97,6 +100,8 @@ impl Evidence<'_> {
                 None,
                 "unknown: the members keep their last policy, but igra pay needs the GroupPolicy".to_owned(),
             )
+        } else if self.is_unfunded {
+            (Some(false), UNFUNDED.to_owned())
         } else if sure < all {
             (Some(true), format!("can pay, with {sure} of {all} members"))
         } else if causes.is_empty() && troubles.is_empty() {
@@ -104,7 +109,7 @@ impl Evidence<'_> {
         } else {
             (Some(true), "ready, but see the warnings below".to_owned())
         };
-        let next = self.next_step(&findings, &status, !troubles.is_empty());
+        let next = self.next_step(&findings, &status, !troubles.is_empty(), state == UNFUNDED);
         let members =
             specs.iter().zip(members).map(|(spec, member)| (spec.name.clone(), member.words)).collect();
         Assessment { can_pay, state, members, causes, troubles, next }
@@ -219,6 +224,7 @@ impl Evidence<'_> {
         findings: &[Finding],
         status: &SignerGroupStatus,
         has_troubles: bool,
+        lacks_only_funds: bool,
     ) -> Option<Step> {
         let (name, namespace) = (self.group.name_any(), self.group.namespace().unwrap_or_default());
         let step = |purpose: &str, command: String| Step {
@@ -252,14 +258,19 @@ impl Evidence<'_> {
                 &format!("when the member should sign again, start it ({})", kubectl::UNLESS_IN_GIT),
                 kubectl::patch("signergroup", &name, &namespace, &start(at)),
             )),
-            Stored::Current => has_troubles.then(|| {
+            Stored::Current if has_troubles => {
                 let purpose = match self.has_reason(Reason::PolicyNotFound) {
                     true => "apply your GroupPolicy's manifest again, and check the group's conditions",
                     false => "read the group's conditions",
                 };
-                step(purpose, format!("kubectl describe signergroup {name} -n {namespace}"))
+                Some(step(purpose, format!("kubectl describe signergroup {name} -n {namespace}")))
+            }
+            Stored::Current | Stored::Unchecked(_) => lacks_only_funds.then(|| {
+                step(
+                    "send funds to the address above, and check again",
+                    format!("igra status {name} -n {namespace}"),
+                )
             }),
-            Stored::Unchecked(_) => None,
         };
         // Until the operator has accepted the group, no member has a StatefulSet to look at.
         let is_accepted =

@@ -5,7 +5,10 @@ use igra_api::{GroupAnswer, MemberAnswer, MemberState};
 use igra_config::text::visible;
 use serde_json::json;
 
-use super::inside::{Reached, print_holds, print_money, print_payments};
+use super::{
+    assessment::UNFUNDED,
+    inside::{Reached, print_holds, print_money, print_payments},
+};
 use crate::{
     connect::{
         Target,
@@ -19,9 +22,10 @@ pub(super) async fn show(target: &Target, output: Output) -> Result<()> {
     let deadline = Deadline::start();
     let read = async {
         let (signers, _, wallet) = deadline.wait(WHO, target.identify_within(Deadline::FOR_MEMBERS)).await?;
-        anyhow::Ok((wallet, Reached::among(signers, deadline).await?.look_inside(deadline).await?))
+        let reached = Reached::among(signers, deadline).await?;
+        anyhow::Ok((wallet, reached.is_unfunded, reached.look_inside(deadline).await?))
     };
-    let (wallet, inside) = with_notice(WHO, read).await?;
+    let (wallet, is_unfunded, inside) = with_notice(WHO, read).await?;
     let GroupAnswer {
         network, address, threshold, quorum, members, state: MemberState { member, .. }, ..
     } = &inside.seen;
@@ -36,6 +40,7 @@ pub(super) async fn show(target: &Target, output: Output) -> Result<()> {
             false,
             format!("cannot pay: {able} of {} members can sign, and {quorum} are needed", members.len()),
         ),
+        true if is_unfunded => (false, UNFUNDED.to_owned()),
         true if able < members.len() => (true, format!("can pay, with {able} of {} members", members.len())),
         true => (true, "ready".to_owned()),
     };

@@ -2,7 +2,7 @@
 
 use anyhow::{Context, Result};
 use futures::future::join_all;
-use igra_api::{ErrorCode, EventAnswer, EventQuery, GroupAnswer, Refusal, routes};
+use igra_api::{Amount, ErrorCode, EventAnswer, EventQuery, GroupAnswer, Refusal, routes};
 use igra_config::text::visible;
 use igra_core::{Says, SessionState};
 use serde_json::{Value, json};
@@ -24,6 +24,8 @@ const WHO: &str = "the member";
 pub struct Reached {
     signers: Vec<Signer>,
     pub seen: GroupAnswer,
+    /// Whether each of them reports a balance of zero.
+    pub is_unfunded: bool,
 }
 
 pub struct Inside {
@@ -45,15 +47,16 @@ impl Reached {
             join_all(all.iter_mut().map(|it| deadline.wait_briefly(WHO, it.call(routes::GROUP, &())))).await;
         let signers = all.into_iter().zip(&views).filter(|(_, view)| view.is_ok()).map(|(signer, _)| signer);
         let signers = signers.collect();
+        let is_unfunded = views.iter().flatten().all(|view| view.balance_sompi == Amount::default());
         // A member that is down must not hide why the others refuse.
         let best =
             views.into_iter().min_by_key(|view| view.as_ref().err().map(|error| !error.is::<Refusal>()));
-        Ok(Self { signers, seen: best.context("the group has no members in this cluster")?? })
+        Ok(Self { signers, is_unfunded, seen: best.context("the group has no members in this cluster")?? })
     }
 
     /// At the deadline, it returns the waiting payments that it has by then.
     pub async fn look_inside(self, deadline: Deadline) -> Result<Inside> {
-        let Self { mut signers, seen } = self;
+        let Self { mut signers, seen, .. } = self;
         let last_backup = match deadline.wait(WHO, first_answer(&mut signers, routes::LAST_BACKUP, &())).await
         {
             // A signer of an earlier version takes part in no backup.

@@ -142,8 +142,30 @@ fn a_suspended_member_a_deleted_pvc_and_a_deleted_policy_each_have_their_own_ste
     assert!(without_policy.can_pay.is_none() && without_policy.next.unwrap().purpose.starts_with("apply"));
 }
 
-/// The stored status calls every member ready, and the peers still count on a member that hangs.
+#[test]
+fn a_group_without_funds_cannot_pay_but_is_to_be_funded_only_if_nothing_else_is_wrong() {
+    use Is::*;
+    let unfunded = |members| assessment_with_funds(members, &Stored::Current, |_| {}, false);
+
+    let [well, halted, moved] = [[Well; 3], [Halted; 3], [Moved; 3]].map(unfunded);
+
+    assert_eq!((well.can_pay, well.state.as_str()), (Some(false), UNFUNDED));
+    assert!(well.next.unwrap().purpose.starts_with("send funds"));
+    assert!(halted.next.unwrap().command.starts_with("igra resume"));
+    assert!(moved.next.is_none());
+}
+
 fn assessment(members: [Is; 3], stored: &Stored, change: impl Fn(&mut Value)) -> Assessment {
+    assessment_with_funds(members, stored, change, true)
+}
+
+/// The stored status calls every member ready, and the peers still count on a member that hangs.
+fn assessment_with_funds(
+    members: [Is; 3],
+    stored: &Stored,
+    change: impl Fn(&mut Value),
+    has_funds: bool,
+) -> Assessment {
     let mut group: Value =
         serde_yaml::from_str(include_str!("../../../../../manifests/samples/group.yaml")).unwrap();
     group["metadata"]["namespace"] = "pay".into();
@@ -160,6 +182,7 @@ fn assessment(members: [Is; 3], stored: &Stored, change: impl Fn(&mut Value)) ->
         stored,
         health: &health,
         has_moved: false,
+        is_unfunded: !has_funds,
         lacks_admin_tokens: false,
         cluster: " --context east",
     }
