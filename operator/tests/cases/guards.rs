@@ -129,9 +129,16 @@ async fn last_pod(stage: &Stage) -> Result<()> {
             .await?;
             ground.merge::<Pod>("treasury-alpha-0", held(&["igra.dev/test"])).await?;
             ground.merge::<SignerGroup>("treasury", json!({"spec": {"suspend": true}})).await?;
-            let status = ground.condition("treasury", "Ready", "False", "Stopping").await?;
-            let message = condition_of(&status, "Ready")["message"].as_str().unwrap_or_default();
-            ensure!(message.starts_with("alpha") && message.contains(": stopping: its pod"), "{message}");
+            until("only alpha to be stopping", async || {
+                let status = ground.condition("treasury", "Ready", "False", "Stopping").await?;
+                let message = condition_of(&status, "Ready")["message"].as_str().unwrap_or_default();
+                Ok(if message.starts_with("alpha: stopping: its pod") {
+                    Ok(())
+                } else {
+                    Err(message.to_owned())
+                })
+            })
+            .await?;
             ground.merge::<Pod>("treasury-alpha-0", held(&[])).await?;
             ground.condition("treasury", "Ready", "False", "Suspended").await.map(drop)
         })
