@@ -137,9 +137,12 @@ pub async fn a_wrong_key_shows_in_the_status(stage: &Stage) -> Result<String> {
         })
     })
     .await?;
-    // This group has no funds for a probe.
     let shell = &Shell::new(stage, namespace)?;
-    Status::with(shell, name, "kubectl describe pod wrong-beta-0").await?.says(&["exit code 78"])?;
+    status::holds_once_it_says(shell, &stage.recipient, "cannot pay: the wallet has no funds").await?;
+    stage.node.fund(&fleet.address()?, "100").await?;
+    stage.node.mine(50).await?;
+    let funded = Status::with(shell, name, "can pay, with 2 of 3").await?;
+    funded.says(&["kubectl describe pod wrong-beta-0"])?.holds(shell, &stage.recipient).await?;
     stage.kubectl.remove_group(namespace, name).await?;
     Ok(message)
 }

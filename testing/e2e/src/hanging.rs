@@ -14,6 +14,7 @@ use crate::{
     runbook,
     shell::Shell,
     stage::Stage,
+    status,
     wait::until,
 };
 
@@ -37,6 +38,7 @@ pub async fn the_runbook_says_why(stage: &mut Stage) -> Result<String> {
 
     let rent = group.ask(stage, "rent").await?;
     group.hangs_because(stage, &rent, "funds_missing").await?;
+    status_says(stage, "cannot pay: the wallet has no funds").await?;
     stage.node.fund(&group.fleet.address()?, "100").await?;
     stage.node.fund(&group.fleet.address()?, "100").await?;
     stage.node.mine(50).await?;
@@ -46,6 +48,7 @@ pub async fn the_runbook_says_why(stage: &mut Stage) -> Result<String> {
     let wages = group.ask(stage, "wages").await?;
     group.hangs_because(stage, &wages, "node_down").await?;
     member_shows(stage, ASKED, "fail  kaspa-node").await?;
+    status_says(stage, "state    cannot pay").await?;
     stage.node.resume().await?;
     group.paid(&wages).await?;
 
@@ -53,6 +56,7 @@ pub async fn the_runbook_says_why(stage: &mut Stage) -> Result<String> {
     let rules = group.forbid_large_payments().await?;
     let taxes = group.ask(stage, "taxes").await?;
     group.hangs_because(stage, &taxes, "policy_differs").await?;
+    status_says(stage, "taxes").await?;
     group.change_policy(&rules).await?;
     group.reconcile("enabled").await?;
     group.paid(&taxes).await?;
@@ -61,6 +65,7 @@ pub async fn the_runbook_says_why(stage: &mut Stage) -> Result<String> {
     let fuel = group.ask(stage, "fuel").await?;
     group.hangs_because(stage, &fuel, "quarantined").await?;
     member_shows(stage, TROUBLED, "missing:").await?;
+    status_says(stage, "beta: quarantine").await?;
     until("the group has moved its coins and pays", 300, async || {
         stage.node.mine(20).await?;
         let session = group.api.event(&fuel).await?.unwrap_or_default();
@@ -74,6 +79,10 @@ pub async fn the_runbook_says_why(stage: &mut Stage) -> Result<String> {
     Ok(format!("{} cases, the slowest answer after {slowest:.1?}", group.took.len()))
 }
 
+async fn status_says(stage: &Stage, words: &str) -> Result<()> {
+    status::holds_once_it_says(&shell(stage), &stage.recipient, words).await
+}
+
 async fn member_shows(stage: &Stage, member: &str, words: &str) -> Result<()> {
     until(&format!("the status of {member} to say {words:?}"), 60, async || {
         let told = without_exec(stage, &format!("igra status --member {member} 2>&1 || true")).await?;
@@ -84,8 +93,11 @@ async fn member_shows(stage: &Stage, member: &str, words: &str) -> Result<()> {
 
 /// Runs a command as a person who may not exec into pods.
 async fn without_exec(stage: &Stage, command: &str) -> Result<String> {
-    let shell = Shell { stage, group: NAME, folder: stage.environment.run_dir.join(NAME) };
-    shell.run(&format!("export KUBECONFIG=oncall.kubeconfig; {command}")).await
+    shell(stage).run(&format!("export KUBECONFIG=oncall.kubeconfig; {command}")).await
+}
+
+fn shell(stage: &Stage) -> Shell<'_> {
+    Shell { stage, group: NAME, folder: stage.environment.run_dir.join(NAME) }
 }
 
 impl Hanging {
@@ -145,7 +157,7 @@ impl Hanging {
         let files = self.fleet.kubectl.json(&["get", "configmap", &name, "--namespace", NAME]).await?;
         let before = files["data"]["policy.yaml"].as_str().unwrap_or_default().to_owned();
         let mut policy: serde_yaml::Value = serde_yaml::from_str(&before)?;
-        policy["amount"]["maxSompi"] = 100_000_000.into();
+        policy["amount"]["maxSompi"] = 200_000_000.into();
         ensure!(before.contains("maxSompi"), "the policy has no largest amount: {before}");
         self.change_policy(&serde_yaml::to_string(&policy)?).await?;
         until("the members have different policies", 120, async || {

@@ -7,6 +7,7 @@ use anyhow::{Context, Result, ensure};
 use crate::{
     host::{HostProcess, Signal},
     stage::{GROUP, OPERATOR_NAMESPACE, Stage},
+    status,
     wait::until,
 };
 
@@ -51,6 +52,7 @@ async fn repair_after(stage: &Stage, signal: Signal) -> Result<Duration> {
     .await?;
     let took = began.elapsed();
     ensure!(holder(stage).await? != leader, "a replica worked without the Lease");
+    status::holds(stage, &["state    ready"]).await?;
     Ok(took)
 }
 

@@ -24,6 +24,7 @@ use crate::{
     s3::S3,
     shell::Shell,
     stage::Stage,
+    status,
     transit::{self, LOGIN},
     wait::until,
 };
@@ -114,6 +115,7 @@ async fn the_group_is_stopped_without_exec(bank: &Bank<'_>) -> Result<()> {
 
     let freeze = "igra freeze --group firm --key cy.key --reason drill --output json";
     let stop: Value = serde_json::from_str(&bank.user(freeze).await?)?;
+    status::holds_once_it_says(&bank.shell, &bank.landlord, "cannot pay: a guardian has frozen").await?;
     let [.., frozen] = CANCELLED;
     bank.refused_to_user(&bank.pay(frozen, GROUP).replace("0s", "10s"), "not known yet").await?;
     bank.user("igra cancel frozen --group firm --reason mistake").await?;

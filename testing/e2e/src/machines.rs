@@ -15,7 +15,7 @@ use self::{
     client::{Client, Late, Waits},
     site::{Manifests, Site},
 };
-use crate::{process, progress::Progress, stage::Stage};
+use crate::{process, progress::Progress, stage::Stage, status};
 
 /// How long a slow node takes to catch up. A member trusts a stalled node for 30 seconds, so two slow nodes at once make a
 /// payment wait for more than a minute.
@@ -142,6 +142,7 @@ async fn crash_a_machine(site: &Site<'_>, progress: &Progress) -> Result<()> {
     process::output(Command::new(site.shell.stage.environment.xtask()?).args(["cluster", "crash", &machine]))
         .await?;
     progress.say(format!("{machine} has crashed"));
+    status::holds_once_it_says(&site.shell, &site.shell.stage.recipient, "can pay, with 3 of 4").await?;
     site.shell
         .run(&format!(
             "kubectl wait node {machine} --for=condition=Ready=Unknown --timeout 2m

@@ -6,6 +6,7 @@ use serde_json::json;
 use crate::{
     fleet::condition_of,
     stage::{GROUP, OPERATOR_NAMESPACE, Stage},
+    status,
     wait::until,
 };
 
@@ -24,7 +25,9 @@ pub async fn volume_too_large(stage: &Stage) -> Result<String> {
     })
     .await?;
     ensure!(condition_of(&status, "Ready")["status"] == "False", "{status}");
+    let shown = status::holds(stage, &["ready, but see the warnings"]).await;
     stage.fleet.change(json!({"storage": {"size": "1Gi"}})).await?;
+    shown?;
     stage.fleet.wait_for_change().await?;
     Ok("ResizeRefused, and Ready again with the old size".to_owned())
 }

@@ -14,6 +14,7 @@ use crate::{
     fleet::{MEMBERS, condition_of},
     kubectl::MISSING_IMAGE,
     stage::Stage,
+    status,
 };
 
 const SUBMITTED: [&str; 4] = ["submitted", "accepted", "settled", "paid"];
@@ -70,6 +71,7 @@ async fn change_settings(stage: &Stage) -> Result<()> {
     ensure!(stalled.contains("ImagePull") || stalled.contains("ErrImage"), "{status}");
     let third = pods(stage).await?;
     ensure!(replaced(&second, &third) == 1, "the missing image reached more than one member");
+    status::holds(stage, &["can pay, with 2 of 3"]).await?;
     stage.fleet.change(image(None)).await?;
     stage.fleet.wait_for_change().await
 }

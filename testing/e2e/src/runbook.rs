@@ -147,7 +147,7 @@ fn in_namespace(shell: &Shell<'_>, heading: &str) -> Result<String> {
     Ok(format!("{} -n {}", owners::commands_on(shell, "runbook.md", heading)?.trim(), shell.group))
 }
 
-async fn delete_pvc(shell: &Shell<'_>, member: &str) -> Result<()> {
+pub(crate) async fn delete_pvc(shell: &Shell<'_>, member: &str) -> Result<()> {
     let (group, pvc) = (shell.group, format!("{}-{member}", shell.group));
     shell.run(&format!("kubectl annotate pvc {pvc} -n {group} igra.dev/confirm-delete={pvc}")).await?;
     shell.run(&format!("kubectl delete pvc {pvc} -n {group} --wait=false")).await.map(drop)

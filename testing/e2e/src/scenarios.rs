@@ -7,7 +7,7 @@ use clap::Args;
 use serde_json::json;
 use table::{BENCHMARK, CLUSTER, Need, SMOKE, Scenario};
 
-use crate::{environment::Environment, progress::Progress, stage::Stage};
+use crate::{environment::Environment, progress::Progress, stage::Stage, status};
 
 /// The flags that select scenarios. Without any, the short ones are selected.
 #[derive(Args)]
@@ -54,7 +54,13 @@ impl Selection {
             if at == after_last(Need::Group).max(after_last(Need::Node)) {
                 stage.node.halt().await?;
             }
-            let run = async { Ok(((), (scenario.run)(stage).await?)) };
+            let run = async {
+                let summary = (scenario.run)(stage).await?;
+                if scenario.needs.contains(&Need::Group) {
+                    status::is_ready_and_pays(stage).await?;
+                }
+                Ok(((), summary))
+            };
             if let Err(error) = progress.step(scenario.name, run).await {
                 println!("          {error:#}");
                 failed.push(format!("{error:#}"));

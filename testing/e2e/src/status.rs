@@ -1,9 +1,11 @@
 //! Checks after a fault that `igra status` tells the truth, and that its advice works.
 
 use anyhow::{Context, Result, ensure};
+use serde_json::json;
 
 use crate::{
     host::{HostProcess, Signal},
+    runbook,
     shell::Shell,
     stage::{GROUP, OPERATOR_NAMESPACE, Stage},
     wait::until,
@@ -69,16 +71,26 @@ pub async fn holds(stage: &Stage, words: &[&str]) -> Result<()> {
     Status::of(shell, GROUP).await?.says(words)?.holds(shell, &stage.recipient).await
 }
 
+/// For a fault that the status needs some time to show, and for any group.
+pub async fn holds_once_it_says(shell: &Shell<'_>, payee: &str, words: &str) -> Result<()> {
+    Status::with(shell, shell.group, words).await?.holds(shell, payee).await
+}
+
+/// The stage's group must be ready again after a scenario, and that must be true.
+pub async fn is_ready_and_pays(stage: &Stage) -> Result<()> {
+    holds_once_it_says(&Shell::new(stage, GROUP)?, &stage.recipient, "state    ready").await
+}
+
 pub async fn tells_the_truth(stage: &Stage) -> Result<String> {
     let shell = &Shell::new(stage, GROUP)?;
-    Status::with(shell, GROUP, "state    ready\n").await?.holds(shell, &stage.recipient).await?;
+    holds_once_it_says(shell, &stage.recipient, "state    ready\n").await?;
     let versions =
         shell.run("file=$KUBECONFIG; KUBECONFIG=none igra version treasury --kubeconfig $file").await?;
     ensure!(versions.matches(env!("CARGO_PKG_VERSION")).count() == 5, "{versions}");
 
     shell.run("igra halt treasury --reason drill").await?;
     holds(stage, &["cannot pay: 0 of 3", "alpha, beta, gamma: alarm", "igra resume"]).await?;
-    Status::with(shell, GROUP, "state    ready\n").await?.holds(shell, &stage.recipient).await?;
+    holds_once_it_says(shell, &stage.recipient, "state    ready\n").await?;
 
     let kubelet = HostProcess::kubelet(&stage.environment)?;
     kubelet.signal(Signal::STOP)?;
@@ -99,16 +111,42 @@ pub async fn tells_the_truth(stage: &Stage) -> Result<String> {
 async fn without_operator(shell: &Shell<'_>, operator: &str) -> Result<()> {
     let stage = shell.stage;
     shell.run(&format!("kubectl scale {operator} --replicas 0")).await?;
-    Status::with(shell, GROUP, "the operator is not running").await?.holds(shell, &stage.recipient).await?;
+    holds_once_it_says(shell, &stage.recipient, "the operator is not running").await?;
     shell.refused("igra check treasury", "unknown   health          the operator is not running").await?;
-    for (member, state) in [("gamma", "can pay, with 2 of 3"), ("beta", "cannot pay")] {
+    for (member, words) in [
+        ("gamma", ["can pay, with 2 of 3", "! gamma: no pod"]),
+        ("beta", ["state    cannot pay", "! beta, gamma: no pod"]),
+    ] {
         shell
             .run(&format!(
                 "kubectl scale statefulset treasury-{member} -n treasury --replicas 0
                  kubectl wait pod treasury-{member}-0 -n treasury --for=delete --timeout 1m"
             ))
             .await?;
-        holds(stage, &[state, "gamma: no pod"]).await?;
+        holds(stage, &words).await?;
     }
-    Ok(())
+    // A member without peers cannot sign either.
+    holds_once_it_says(shell, &stage.recipient, "cannot pay: 0 of 3").await
+}
+
+/// Repairs a suspended member and a deleted PVC with nothing but the advised commands.
+pub async fn advice_repairs_the_group(stage: &Stage) -> Result<String> {
+    let (shell, payee) = (&Shell::new(stage, GROUP)?, &stage.recipient);
+    let suspend = json!([{"op": "add", "path": "/spec/members/1/local/suspend", "value": true}]);
+    shell
+        .run(&format!(
+            "kubectl patch signergroup treasury -n treasury --type json --patch '{suspend}'
+             kubectl wait pod treasury-beta-0 -n treasury --for=delete --timeout 1m"
+        ))
+        .await?;
+    holds_once_it_says(shell, payee, "/spec/members/1/local/suspend").await?;
+    holds_once_it_says(shell, payee, "state    ready\n").await?;
+
+    runbook::delete_pvc(shell, "gamma").await?;
+    let rescue = async {
+        holds_once_it_says(shell, payee, "igra database rescue").await?;
+        Status::with(shell, GROUP, "state    ready\n").await?;
+        Ok("a suspended member was started, and a database was moved off a deleted PVC".to_owned())
+    };
+    stage.with_more_blocks(rescue).await
 }

@@ -2,7 +2,7 @@
 
 use anyhow::{Result, ensure};
 
-use crate::{recipient, recovery, shell::Shell, stage::Stage, wait::until};
+use crate::{recipient, recovery, shell::Shell, stage::Stage, status, wait::until};
 
 const GROUP: &str = "kiosk";
 const SERVICE: &str = "kiosk-api.kiosk";
@@ -23,12 +23,14 @@ pub async fn is_switched_on_and_renewed(stage: &Stage) -> Result<String> {
         Ok(if members.contains("Secret kiosk-tls") { Ok(()) } else { Err(members) })
     })
     .await?;
+    status::holds_once_it_says(&shell, &shop, "Secret kiosk-tls").await?;
     issue(&shell, "first").await?;
     fleet.wait_for_change().await?;
     await_serving(&shell, "first").await?;
     shell.refused(&status_from_a_pod("http", "/dev/null"), "https").await?;
+    let probes = stage.node.coins(&shop).await?.len();
     shell.run(&format!("igra pay {shop} 3 --group {GROUP} --id under-tls")).await?;
-    shell.has_coins(&shop, 1).await?;
+    shell.has_coins(&shop, probes + 1).await?;
 
     let lives = fleet.lives().await?;
     issue(&shell, "second").await?;

@@ -10,7 +10,9 @@ use crate::{
     fleet::{self, Fleet, MEMBERS, Wish, igra},
     kubectl::Kubectl,
     process, recipient,
+    shell::Shell,
     stage::{OPERATOR_NAMESPACE, Stage},
+    status,
     wait::until,
 };
 
@@ -39,6 +41,7 @@ pub async fn pay_together(stage: &Stage) -> Result<String> {
     drain_is(&here, true).await?;
     there.change(json!({"suspend": true})).await?;
     drain_is(&here, false).await?;
+    status::holds_once_it_says(&Shell::new(stage, NAME)?, &recipient, "can pay, with 2 of 3").await?;
     there.change(json!({"suspend": false})).await?;
     drain_is(&here, true).await?;
     only_a_quorum_stops_the_group(first, second).await?;

@@ -11,6 +11,7 @@ use crate::{
     rolling::while_paying,
     shell::Shell,
     stage::{GROUP, Stage},
+    status::{self, Status},
     transit::{self, LOGIN},
     wait::until,
 };
@@ -86,7 +87,7 @@ async fn seal_during_a_rollout(shell: &Shell<'_>, vault: &Vault) -> Result<()> {
     let waiting = fleet.lives().await?;
     let replaced = Vec::from_iter(waiting.iter().filter(|life| !before.contains(life)));
     ensure!(matches!(replaced[..], [(_, 0)]), "one new pod should wait: first {before:?}, then {waiting:?}");
-    shell.run(&format!("igra pay {recipient} 2 --id while-sealed --group treasury --timeout 2m")).await?;
+    status::holds_once_it_says(shell, recipient, "can pay, with 2 of 3").await?;
     ensure!(fleet.lives().await? == waiting, "the rollout has continued while Vault was sealed");
 
     vault.unseal()?;
@@ -105,18 +106,15 @@ async fn another_members_role_is_refused(shell: &Shell<'_>) -> Result<()> {
     };
     give_alpha("igra_treasury_treasury_beta").await?;
     a_member_says(shell, "Vault refused the login").await?;
+    status::holds_once_it_says(shell, &shell.stage.recipient, "can pay, with 2 of 3").await?;
     give_alpha("igra_treasury_treasury_alpha").await?;
     shell.stage.fleet.wait_for_change().await
 }
 
 async fn a_deleted_role_is_a_warning(shell: &Shell<'_>, vault: &Vault) -> Result<()> {
     vault.delete("auth/jwt/role/igra_treasury_treasury_beta")?;
-    until("igra status to warn of the deleted role", 180, async || {
-        let told = shell.run("sleep 2; igra status treasury").await?;
-        let warns = ["ready, but see the warnings below", "do not restart this member"];
-        Ok(if warns.iter().all(|words| told.contains(words)) { Ok(()) } else { Err(told) })
-    })
-    .await
+    let status = Status::with(shell, GROUP, "do not restart this member").await?;
+    status.says(&["ready, but see the warnings below"])?.holds(shell, &shell.stage.recipient).await
 }
 
 async fn a_member_says(shell: &Shell<'_>, words: &str) -> Result<()> {

@@ -52,7 +52,7 @@ impl<'a> Client<'a> {
         let entry: Value = serde_yaml::from_str(&shell.run(&create).await?)?;
         let recipient = crate::recipient::new_address();
         shell.edit("git/policy.yaml", |spec| {
-            spec["destinations"] = json!({"allow": [recipient]});
+            spec["destinations"] = json!({"allow": [recipient, shell.stage.recipient]});
             spec["approvers"] = json!([spec["approvers"][0], entry[0]]);
             spec["sources"][0]["api"]["approvers"] = json!(["desk", "shop"]);
         })?;

@@ -86,6 +86,7 @@ pub const ALL: &[Scenario] = scenarios! {
     CLUSTER, [Group], "people: a colleague gets in and out" => people::a_colleague_gets_in_and_out;
     CLUSTER, [Group], "people: an administrator cancels and resumes" => people::an_administrator_cancels_and_resumes;
     CLUSTER, [Group], "igra status tells the truth" => status::tells_the_truth;
+    PLATFORM, [Group], "the advice of igra status repairs a group" => status::advice_repairs_the_group;
     PLATFORM, [Node], "signers run under a user that the platform assigns" => basics::any_user_will_do;
     PLATFORM, [Group], "TLS is switched on and renewed" => tls::is_switched_on_and_renewed;
     CLUSTER, [Group], "the orders in the docs" => runbook::orders_work;
