@@ -17,7 +17,7 @@ use crate::{
 
 impl Contact {
     /// Shows the payment, asks for confirmation, and sends this person's approval to the members.
-    pub async fn say_yes(&mut self, key: EventKey, file: &KeyFile, is_agreed: bool) -> Result<()> {
+    pub async fn approve(&mut self, key: EventKey, file: &KeyFile, is_agreed: bool) -> Result<()> {
         let (route, progress) = (routes::EVENT.of(key), Progress::new());
         let event = first_answer(&mut self.signers, route.clone(), &()).await?;
         let payload = payload(&event, key, self.group.network())?;

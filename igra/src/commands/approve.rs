@@ -162,7 +162,7 @@ impl Approve {
                 .push(event.with_context(|| format!("{payment} is no file, so it was taken for a payment"))?);
         }
         for event in &self.event {
-            contact.say_yes(*event, &self.from.key_file, self.yes).await?;
+            contact.approve(*event, &self.from.key_file, self.yes).await?;
         }
         Ok(())
     }
