@@ -61,7 +61,7 @@ pub(crate) async fn reconcile_group(
     let pods = cache.pods(&key);
     let found_policy = cache.policies.get(&key.sibling(&object.spec.policy_ref.name));
     let policy = found_policy.as_ref().and_then(|found| found.0.as_ref().ok());
-    let valid = operator.judge(object, found_policy.as_deref());
+    let valid = operator.validate(object, found_policy.as_deref());
     let policy_file = validate::policy_file(&object.spec, policy);
     let policy_text = policy_file.as_ref().map(PolicyFile::to_yaml);
 
@@ -215,7 +215,11 @@ impl Operator {
         tracing::warn!(namespace, name, class, wait_s = wait.as_secs(), %error, "could not reconcile");
     }
 
-    fn judge(&self, object: &SignerGroup, policy: Option<&FoundPolicy>) -> Result<ValidGroup, Vec<Problem>> {
+    fn validate(
+        &self,
+        object: &SignerGroup,
+        policy: Option<&FoundPolicy>,
+    ) -> Result<ValidGroup, Vec<Problem>> {
         let valid = match policy.map(|found| &found.0) {
             Some(Err(unreadable)) => Err(vec![validate::unreadable_policy(object, unreadable)]),
             Some(Ok(policy)) => validate::validate(object, Some(policy), &self.images),
