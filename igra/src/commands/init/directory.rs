@@ -172,7 +172,7 @@ impl Init {
     }
 
     /// New manifests would replace the settings and the policy of a group that runs.
-    pub(super) fn tell_is_applied(
+    pub(super) fn print_is_applied(
         &self,
         path: &Path,
         group: &SignerGroup,

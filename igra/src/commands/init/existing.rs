@@ -63,7 +63,7 @@ impl Init {
             }
         }
         if let Some(dir) = &self.directory.dir {
-            return self.tell_is_applied(dir, group, progress);
+            return self.print_is_applied(dir, group, progress);
         }
         self.finish(cluster, progress, wallet.as_ref(), false).await
     }
