@@ -188,7 +188,7 @@ impl Init {
             )
         })?;
         self.advice_on_files(path, &written, &Given::default()).for_each(|advice| progress.warn(advice));
-        if !self.tell_address(path, &wallet) {
+        if !self.print_address(path, &wallet) {
             println!(
                 "To change the group, edit the files in {0}, and run: kubectl apply -k {0}",
                 path.display()
@@ -198,7 +198,7 @@ impl Init {
     }
 
     /// Returns whether that was the whole output.
-    fn tell_address(&self, path: &Path, wallet: &Group) -> bool {
+    fn print_address(&self, path: &Path, wallet: &Group) -> bool {
         let (id, address) = (wallet.id(), wallet.wallet().address().to_string());
         match self.output {
             Output::Json => println!(
@@ -212,7 +212,7 @@ impl Init {
 
     fn tell_next_steps(&self, path: &Path, written: &SignerGroup, wallet: &Group, has_owners: bool) {
         let (name, namespace, dir) = (&self.name, &self.namespace, path.display());
-        if self.tell_address(path, wallet) {
+        if self.print_address(path, wallet) {
             return;
         }
         let (policy, is_simnet) = (path.join(POLICY_FILE), self.network() == Network::Simnet);
