@@ -148,7 +148,7 @@ impl Init {
             }
             secret.write(progress).await?;
         }
-        self.tell_next_steps(path, &written, &wallet, owners.is_some());
+        self.print_next_steps(path, &written, &wallet, owners.is_some());
         Ok(())
     }
 
@@ -210,7 +210,7 @@ impl Init {
         self.output == Output::Json
     }
 
-    fn tell_next_steps(&self, path: &Path, written: &SignerGroup, wallet: &Group, has_owners: bool) {
+    fn print_next_steps(&self, path: &Path, written: &SignerGroup, wallet: &Group, has_owners: bool) {
         let (name, namespace, dir) = (&self.name, &self.namespace, path.display());
         if self.print_address(path, wallet) {
             return;
