@@ -50,7 +50,7 @@ impl Init {
                     "the key backup of {name} is missing or incomplete: specify its directory with --backup"
                 );
             }
-            self.tell_key_holder(wallet, &cluster.namespace);
+            self.print_key_holder(wallet, &cluster.namespace);
             return Ok(());
         }
         let has_demands =

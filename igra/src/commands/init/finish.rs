@@ -13,7 +13,7 @@ use crate::{
 
 impl Init {
     /// Ends the run of a person who has only completed their own key backup.
-    pub(super) fn tell_key_holder(&self, wallet: &Group, namespace: &str) {
+    pub(super) fn print_key_holder(&self, wallet: &Group, namespace: &str) {
         let (id, address) = (wallet.id(), wallet.wallet().address().to_string());
         match self.output {
             Output::Json => {
