@@ -138,7 +138,10 @@ pub async fn a_wrong_key_shows_in_the_status(stage: &Stage) -> Result<String> {
     })
     .await?;
     let shell = &Shell::new(stage, namespace)?;
-    status::holds_once_it_says(shell, &stage.recipient, "cannot pay: the wallet has no funds").await?;
+    Status::with(shell, name, "cannot pay: the wallet has no funds")
+        .await?
+        .holds(shell, &stage.recipient)
+        .await?;
     stage.node.fund(&fleet.address()?, "100").await?;
     stage.node.mine(50).await?;
     let funded = Status::with(shell, name, "can pay, with 2 of 3").await?;
