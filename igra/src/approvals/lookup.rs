@@ -37,6 +37,10 @@ impl Contact {
             (Some(source), ..) => {
                 check_source(source, &sources.all).map(|()| event_key(network, source, payment))
             }
+            (None, ..) if sources.all.is_empty() => bail!(
+                "no member could look up this payment: add --source NAME if you passed its id, or pass its event \
+                 key as --event KEY"
+            ),
             (None, Ok(key), []) => Ok(key),
             (None, Ok(_), [source, ..]) => bail!(
                 "this is the id of a payment, but looks like an event key: add --source {source} if you mean the \

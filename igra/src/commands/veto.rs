@@ -71,14 +71,20 @@ impl Veto {
         }
         let stop = self.stop.give(&mut contact, Some(event), &progress).await?;
         let lacking = contact.group.members().len() - stop.members.len();
-        for view in views_of(&mut contact, event).await.unwrap_or_default() {
+        let latest = views_of(&mut contact, event).await;
+        for view in latest.as_ref().or(views.as_ref()).into_iter().flatten() {
             ensure!(
-                !is_too_late(&view, lacking, contact.group.threshold().needed()),
+                !is_too_late(view, lacking, contact.group.threshold().needed()),
                 "too late: {}",
                 visible(view.why())
             );
         }
         self.stop.report(&mut contact, &stop, &progress).await?;
+        if latest.is_none() {
+            progress.warn(
+                "no member has shown this payment's state. If it is already signed, the veto is too late",
+            );
+        }
         if views.is_none_or(|views| views.is_empty()) {
             let doubt = match self.source {
                 Some(_) => "mistyped the id",

@@ -168,6 +168,11 @@ async fn a_refusal_fails_for_a_mistyped_event_and_for_a_payment_that_is_made() {
         let told = world.shell(&format!("! igra veto {} {options} 2>&1", World::key(id))).await;
         assert!(told.contains(cause), "{told}");
     }
+    let without_token = format!("--config alpha/config.yaml --key anna/approver.key {}", at(&world, 0));
+    let told = world
+        .shell(&format!("igra veto --event {} --reason why {without_token} 2>&1", World::key("late")))
+        .await;
+    assert!(told.contains("If it is already signed, the veto is too late"), "{told}");
     world.stop().await;
 }
 
@@ -179,6 +184,9 @@ async fn an_id_that_is_the_event_key_of_another_payment_is_neither_approved_nor_
     for command in ["approve --yes", "veto --reason why", "veto --reason why --unseen"] {
         let told = world.shell(&format!("! igra {command} {key} {options} 2>&1")).await;
         assert!(told.contains("is the id of a payment, but looks like an event key"), "{told}");
+        let without_token = options.replace("--access anna", "--key anna/approver.key");
+        let told = world.shell(&format!("! igra {command} {key} {without_token} 2>&1")).await;
+        assert!(told.contains("no member could look up this payment"), "{told}");
     }
     world.shell(&format!("igra veto --reason why --event {key} {options}")).await;
 
