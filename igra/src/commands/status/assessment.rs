@@ -20,6 +20,8 @@ use crate::{
     terminal::in_words,
 };
 
+pub const PARTLY_FROZEN: &str =
+    "unknown: too few members report the guardian's freeze to show that it is binding";
 pub const UNFUNDED: &str = "cannot pay: the wallet has no funds";
 /// With one of these warnings, a member is ready for Kubernetes and still pays nothing.
 const BLOCKING: [&str; 3] = [FROZEN, HISTORY, PREDECESSOR];
@@ -85,7 +87,7 @@ impl Evidence<'_> {
         let (can_pay, state) = if has_moved {
             (Some(false), "cannot pay: the group has moved".to_owned())
         } else if is_frozen && sure + unseen >= quorum {
-            (None, "unknown: a guardian's freeze has not reached a quorum of the members".to_owned())
+            (None, PARTLY_FROZEN.to_owned())
         } else if is_frozen {
             (Some(false), "cannot pay: a guardian has frozen the group".to_owned())
         } else if sure + unseen < quorum {

@@ -6,7 +6,7 @@ use igra_config::text::visible;
 use serde_json::json;
 
 use super::{
-    assessment::UNFUNDED,
+    assessment::{PARTLY_FROZEN, UNFUNDED},
     inside::{Reached, print_holds, print_money, print_payments},
 };
 use crate::{
@@ -23,26 +23,25 @@ pub(super) async fn show(target: &Target, output: Output) -> Result<()> {
     let read = async {
         let (signers, _, wallet) = deadline.wait(WHO, target.identify_within(Deadline::FOR_MEMBERS)).await?;
         let reached = Reached::among(signers, deadline).await?;
-        anyhow::Ok((wallet, reached.is_unfunded, reached.look_inside(deadline).await?))
+        anyhow::Ok((wallet, reached.is_unfunded, reached.frozen, reached.look_inside(deadline).await?))
     };
-    let (wallet, is_unfunded, inside) = with_notice(WHO, read).await?;
+    let (wallet, is_unfunded, frozen, inside) = with_notice(WHO, read).await?;
     let GroupAnswer {
         network, address, threshold, quorum, members, state: MemberState { member, .. }, ..
     } = &inside.seen;
     let able = members.iter().filter(|peer| peer.trouble.is_none()).count();
     let is_available = able >= usize::from(*quorum);
+    let (all, needed) = (members.len(), usize::from(*quorum));
     let (can_pay, state) = match is_available {
-        _ if inside.seen.has_moved() => (false, "cannot pay: the group has moved".to_owned()),
-        _ if inside.seen.freeze().is_some() => {
-            (false, "cannot pay: a guardian has frozen the group".to_owned())
+        _ if inside.seen.has_moved() => (Some(false), "cannot pay: the group has moved".to_owned()),
+        _ if frozen + needed > all => (Some(false), "cannot pay: a guardian has frozen the group".to_owned()),
+        false => {
+            (Some(false), format!("cannot pay: {able} of {all} members can sign, and {quorum} are needed"))
         }
-        false => (
-            false,
-            format!("cannot pay: {able} of {} members can sign, and {quorum} are needed", members.len()),
-        ),
-        true if is_unfunded => (false, UNFUNDED.to_owned()),
-        true if able < members.len() => (true, format!("can pay, with {able} of {} members", members.len())),
-        true => (true, "ready".to_owned()),
+        true if frozen > 0 => (None, PARTLY_FROZEN.to_owned()),
+        true if is_unfunded => (Some(false), UNFUNDED.to_owned()),
+        true if able < all => (Some(true), format!("can pay, with {able} of {all} members")),
+        true => (Some(true), "ready".to_owned()),
     };
     if output == Output::Json {
         let mut all = json!({

@@ -2,9 +2,10 @@
 
 use anyhow::{Context, Result};
 use futures::future::join_all;
-use igra_api::{Amount, ErrorCode, EventAnswer, EventQuery, GroupAnswer, Refusal, routes};
+use igra_api::{ErrorCode, EventAnswer, EventQuery, GroupAnswer, Refusal, routes};
 use igra_config::text::visible;
 use igra_core::{Says, SessionState};
+use igra_group::Sompi;
 use serde_json::{Value, json};
 
 use super::{inflow, reserve};
@@ -24,8 +25,10 @@ const WHO: &str = "the member";
 pub struct Reached {
     signers: Vec<Signer>,
     pub seen: GroupAnswer,
-    /// Whether each of them reports a balance of zero.
+    /// Whether the highest balance that a member with a synced Kaspa node reports is zero.
     pub is_unfunded: bool,
+    /// How many members report a freeze.
+    pub frozen: usize,
 }
 
 pub struct Inside {
@@ -47,11 +50,19 @@ impl Reached {
             join_all(all.iter_mut().map(|it| deadline.wait_briefly(WHO, it.call(routes::GROUP, &())))).await;
         let signers = all.into_iter().zip(&views).filter(|(_, view)| view.is_ok()).map(|(signer, _)| signer);
         let signers = signers.collect();
-        let is_unfunded = views.iter().flatten().all(|view| view.balance_sompi == Amount::default());
+        let balances =
+            views.iter().flatten().filter(|view| view.node_synced).map(|view| view.balance_sompi.0);
+        let is_unfunded = balances.max() == Some(Sompi::ZERO);
+        let frozen = views.iter().flatten().filter(|view| view.freeze().is_some()).count();
         // A member that is down must not hide why the others refuse.
         let best =
             views.into_iter().min_by_key(|view| view.as_ref().err().map(|error| !error.is::<Refusal>()));
-        Ok(Self { signers, is_unfunded, seen: best.context("the group has no members in this cluster")?? })
+        Ok(Self {
+            signers,
+            is_unfunded,
+            frozen,
+            seen: best.context("the group has no members in this cluster")??,
+        })
     }
 
     /// At the deadline, it returns the waiting payments that it has by then.
