@@ -238,6 +238,8 @@ impl Evidence<'_> {
         // The peers of a suspended member warn that they cannot reach it.
         let mut findings = findings.to_vec();
         findings.retain(|it| suspended.is_none() || it.check.as_deref() != Some(GOSSIP));
+        // A database on a deleted PVC is lost when its pod stops, so no warning may come before the rescue.
+        findings.retain(|it| it.fails || !self.has_reason(Reason::ClaimDeleted));
         let start = |at| json!([{"op": "remove", "path": format!("/spec/members/{at}/local/suspend")}]);
         let of_operator = match self.stored {
             Stored::Abandoned { namespace } => Some(step(
@@ -252,11 +254,11 @@ impl Evidence<'_> {
                 &format!("when the group should sign again, start it ({})", kubectl::UNLESS_IN_GIT),
                 kubectl::patch("signergroup", &name, &namespace, &json!({"spec": {"suspend": false}})),
             )),
-            Stored::Current if self.has_reason(Reason::ClaimDeleted) => Some(step(
+            Stored::Current | Stored::Unchecked(_) if self.has_reason(Reason::ClaimDeleted) => Some(step(
                 "move the databases to new PVCs, before a pod stops",
                 format!("igra database rescue --group {name} -n {namespace} --to {name}-databases"),
             )),
-            Stored::Current if let Some(at) = suspended => Some(step(
+            Stored::Current | Stored::Unchecked(_) if let Some(at) = suspended => Some(step(
                 &format!("when the member should sign again, start it ({})", kubectl::UNLESS_IN_GIT),
                 kubectl::patch("signergroup", &name, &namespace, &start(at)),
             )),

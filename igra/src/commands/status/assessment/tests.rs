@@ -24,6 +24,7 @@ enum Is {
     Recovering,
     Misleading,
     Moved,
+    Warning,
 }
 
 #[test]
@@ -143,6 +144,18 @@ fn a_suspended_member_a_deleted_pvc_and_a_deleted_policy_each_have_their_own_ste
 }
 
 #[test]
+fn neither_a_warning_nor_an_unreadable_lease_hides_the_rescue_of_a_deleted_pvc() {
+    for stored in [Stored::Current, Stored::Unchecked("forbidden".to_owned())] {
+        let assessment = assessment([Is::Warning, Is::Well, Is::Well], &stored, |group| {
+            group["status"]["conditions"][1] = condition("Ready", "False");
+            group["status"]["conditions"][1]["reason"] = Reason::ClaimDeleted.as_ref().into();
+        });
+
+        assert!(assessment.next.unwrap().command.starts_with("igra database rescue"));
+    }
+}
+
+#[test]
 fn a_group_without_funds_cannot_pay_but_is_to_be_funded_only_if_nothing_else_is_wrong() {
     use Is::*;
     let unfunded = |members| assessment_with_funds(members, &Stored::Current, |_| {}, false);
@@ -200,6 +213,7 @@ fn health(name: &str, is: Is) -> Result<Health> {
         Is::Misleading => (ALARM, "fail", by_token.as_str()),
         Is::Moved => ("successor", "pass", ""),
         Is::WithoutNode => (KASPA_NODE, "fail", no_node.as_str()),
+        Is::Warning => ("clock", "warn", "the clock is behind"),
         Is::Frozen => (FROZEN, "warn", "frozen by cy"),
         Is::Lost => (QUARANTINE, "fail", LOST),
         Is::Sweeping => (QUARANTINE, "fail", "quarantined (empty_store): waits for the sweep"),
