@@ -51,7 +51,6 @@ pub struct Approver {
 }
 
 impl Connection {
-    /// Reads the file that a flag names.
     pub fn argument(file: &str) -> Result<Arc<Self>, String> {
         Self::read(file.as_ref()).map(Arc::new).map_err(|error| format!("{error:#}"))
     }

@@ -23,7 +23,6 @@ impl Deadline {
         timeout_at(self.0, response).await.map_err(|_| anyhow!("{who} did not respond in time"))?
     }
 
-    /// Waits for [`Self::FOR_MEMBERS`] at most.
     pub async fn wait_briefly<T>(self, who: &str, response: impl Future<Output = Result<T>>) -> Result<T> {
         Self(self.0.min(Instant::now() + Self::FOR_MEMBERS)).wait(who, response).await
     }

@@ -48,7 +48,6 @@ pub struct Probes {
 }
 
 pub struct JobProblems<K> {
-    /// The cause of each current problem.
     causes: BTreeMap<K, String>,
     /// The last cause that the log shows, and since when.
     logged: BTreeMap<K, (Option<String>, Instant)>,

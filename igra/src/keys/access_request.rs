@@ -12,7 +12,6 @@ use crate::keys::credentials::Credentials;
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct AccessRequest {
     pub name: String,
-    /// The wallet for which it was made.
     pub group_id: String,
     pub approver_key: String,
     api_token: TokenHash,

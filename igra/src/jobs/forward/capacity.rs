@@ -32,7 +32,6 @@ impl Capacities {
         self.loads.extend(load.map(|load| (member.to_owned(), load)));
     }
 
-    /// Forgets the other members.
     pub fn keep(&mut self, members: &[&str]) {
         self.loads.retain(|member, _| members.contains(&member.as_str()));
     }

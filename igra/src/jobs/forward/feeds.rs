@@ -58,7 +58,6 @@ impl Feeds {
         self.feeds.insert(member.to_owned(), Feed { report, through, advanced });
     }
 
-    /// Forgets the other members.
     pub fn keep(&mut self, members: &[&str]) {
         self.feeds.retain(|member, _| members.contains(&member.as_str()));
     }
@@ -81,7 +80,6 @@ impl Feeds {
         ))
     }
 
-    /// The feed's report, or why it does not count.
     fn check<'a>(&self, feed: &'a Feed, daa_score: u64, now: Instant) -> Result<&'a FeedReport, &'a str> {
         match &feed.report {
             Err(cause) => Err(cause.as_str()),

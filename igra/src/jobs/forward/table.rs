@@ -14,7 +14,6 @@ pub struct Table {
 }
 
 impl Table {
-    /// Derives the first so many accounts.
     pub fn new(deposits: &Deposits, accounts: u32) -> Self {
         let entry = |account: Account| {
             (start_of_hash(&deposits.script(account).bytes).expect("a deposit address is P2SH"), account)

@@ -33,7 +33,6 @@ pub struct MemberReport {
     before: Option<Numbered>,
 }
 
-/// The combined result of the members' reports in one round.
 #[derive(Default)]
 pub struct RoundReports {
     /// Reported messages that the relayer believes, and that its state does not have yet.
@@ -129,7 +128,6 @@ impl RoundReports {
         is_compared && !state.is_new && state.skipped.is_none()
     }
 
-    /// The message at which the next round must resume the comparison.
     fn resume_at(&self) -> Option<Numbered> {
         self.truncated_at.into_iter().chain(self.undecided).min()
     }

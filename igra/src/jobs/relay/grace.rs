@@ -18,7 +18,6 @@ pub struct GracePeriods(BTreeMap<usize, Period>);
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 struct Period {
     began: Instant,
-    /// The message whose proof the member still owes.
     owed: Option<Numbered>,
 }
 

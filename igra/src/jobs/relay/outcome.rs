@@ -52,7 +52,6 @@ impl DeliveryOutcome {
         }
     }
 
-    /// The outcome at a member that has rejected the message.
     pub fn of_refusal(refused: &Refusal) -> Self {
         let why = format!("{} ({})", quoted(&refused.message), quoted(&refused.code));
         let is_malformed =

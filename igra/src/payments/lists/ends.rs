@@ -109,7 +109,6 @@ impl Witnesses {
         }
     }
 
-    /// Adds one more member's view to the `votes` of the others.
     fn count(self, payment: &mut ListPayment, votes: &mut Vec<Vote>, event: EventAnswer) {
         let likeness = Likeness::of(&event, &payment.request, self.network);
         let vote = Vote { end: End::shown_in(&event), state: event.state, likeness };
