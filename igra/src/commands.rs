@@ -136,7 +136,6 @@ enum Command {
     Owners(policy::Owners),
 }
 
-/// Reads the arguments, and runs their command.
 pub async fn run() -> anyhow::Result<()> {
     match Cli::from_arg_matches(&grammar::parse(cli(), std::env::args_os()).unwrap_or_else(|it| it.exit()))?
         .command

@@ -28,7 +28,6 @@ pub struct NodeFlags {
 /// The Kaspa nodes of a command that connects more than once.
 pub struct Nodes {
     urls: Vec<String>,
-    /// The position of the node that is tried next.
     next: usize,
     choice: Choice,
     network: Network,

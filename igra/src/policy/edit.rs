@@ -26,7 +26,6 @@ pub fn keeping_layout(text: &str, wanted: &Value) -> Option<String> {
     Some(text)
 }
 
-/// One field that is added, replaced or removed.
 struct FieldChange {
     parents: Vec<Parent>,
     field: String,

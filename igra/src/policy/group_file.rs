@@ -36,7 +36,6 @@ pub fn read(file: &Path) -> Result<(Group, NodesByMember)> {
     Ok((group, [(key, config.kaspa_node.endpoints.into_iter().collect())].into()))
 }
 
-/// A SignerGroup's manifest, and the group that it describes.
 pub fn resource(file: &Path) -> Result<(SignerGroup, Group)> {
     let invalid = || format!("{} is not a valid SignerGroup", file.display());
     let mut groups = manifests(file)?;

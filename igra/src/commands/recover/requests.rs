@@ -32,7 +32,6 @@ pub struct Open {
     id: Option<String>,
 }
 
-/// The requests in the logs that were read so far.
 #[derive(Default)]
 struct SeenRequests {
     taken: BTreeSet<EventKey>,

@@ -20,7 +20,6 @@ pub struct StatementHead {
     pub from: u64,
     pub to: u64,
     pub opening: Option<Sompi>,
-    /// The times for which the member cannot account.
     pub unaccounted: Vec<FeedGap>,
 }
 
