@@ -88,7 +88,7 @@ async fn a_new_volume_needs_the_owners_file(stage: &Stage, shell: &Shell<'_>) ->
     .await?;
     shell
         .refused(
-            "igra policy confirm last.yaml --group bank --timeout 0s --yes",
+            "igra policy confirm policy.yaml.old --group bank --timeout 0s --yes",
             "this member has a different policy",
         )
         .await?;
@@ -132,6 +132,6 @@ pub(crate) fn commands_on(shell: &Shell<'_>, page: &str, heading: &str) -> Resul
     let commands = shell.commands(page, heading)?.replace("treasury", shell.group);
     Ok(commands
         .replace("policy sign", "policy sign --yes")
-        .replace("owners set", "owners set --yes")
+        .replace("policy pin", "policy pin --yes")
         .replace("policy confirm", "policy confirm --yes"))
 }
