@@ -104,6 +104,21 @@ async fn a_guardian_without_a_valid_token_learns_that_the_freeze_is_sure() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn without_a_token_a_payment_is_not_guessed_and_a_veto_warns_that_it_may_be_late() {
+    let (world, key) = (with_tokens().await, World::key("rent"));
+    let options = format!("--config alpha/config.yaml --access anna {}", at(&world, 0));
+
+    for command in ["approve --yes", "veto --reason why", "veto --reason why --unseen"] {
+        let told = world.shell(&format!("! igra {command} {key} {options} 2>&1")).await;
+        assert!(told.contains("no member could look up this payment"), "{told}");
+    }
+    let told = world.shell(&format!("igra veto --event {key} --reason why {options} 2>&1")).await;
+
+    assert!(told.contains("If it is already signed, the veto is too late"), "{told}");
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_copy_of_a_stop_replaces_a_token_only_for_minutes() {
     let world = with_tokens().await;
     let key =
@@ -168,11 +183,6 @@ async fn a_refusal_fails_for_a_mistyped_event_and_for_a_payment_that_is_made() {
         let told = world.shell(&format!("! igra veto {} {options} 2>&1", World::key(id))).await;
         assert!(told.contains(cause), "{told}");
     }
-    let without_token = format!("--config alpha/config.yaml --key anna/approver.key {}", at(&world, 0));
-    let told = world
-        .shell(&format!("igra veto --event {} --reason why {without_token} 2>&1", World::key("late")))
-        .await;
-    assert!(told.contains("If it is already signed, the veto is too late"), "{told}");
     world.stop().await;
 }
 
@@ -184,9 +194,6 @@ async fn an_id_that_is_the_event_key_of_another_payment_is_neither_approved_nor_
     for command in ["approve --yes", "veto --reason why", "veto --reason why --unseen"] {
         let told = world.shell(&format!("! igra {command} {key} {options} 2>&1")).await;
         assert!(told.contains("is the id of a payment, but looks like an event key"), "{told}");
-        let without_token = options.replace("--access anna", "--key anna/approver.key");
-        let told = world.shell(&format!("! igra {command} {key} {without_token} 2>&1")).await;
-        assert!(told.contains("no member could look up this payment"), "{told}");
     }
     world.shell(&format!("igra veto --reason why --event {key} {options}")).await;
 
