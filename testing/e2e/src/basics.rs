@@ -138,6 +138,7 @@ pub async fn a_wrong_key_shows_in_the_status(stage: &Stage) -> Result<String> {
     })
     .await?;
     let shell = &Shell::new(stage, namespace)?;
+    Status::with(shell, name, "kubectl describe pod wrong-beta-0").await?.says(&["exit code 78"])?;
     Status::with(shell, name, "cannot pay: the wallet has no funds")
         .await?
         .holds(shell, &stage.recipient)
