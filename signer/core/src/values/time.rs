@@ -43,3 +43,11 @@ impl Millis {
         Self(self.0.saturating_add(wait.0))
     }
 }
+
+/// Formats a duration in the largest unit of which there are at least two. `units` names them, from days to seconds.
+#[doc(hidden)]
+pub fn rounded_duration(seconds: u64, units: [&str; 4]) -> String {
+    let mut counts = [86_400, 3_600, 60].map(|length| seconds / length).into_iter().zip(units);
+    let (count, unit) = counts.find(|(count, _)| *count >= 2).unwrap_or((seconds, units[3]));
+    format!("{count} {unit}")
+}

@@ -2,7 +2,7 @@
 
 use igra_api::RequestStop;
 use igra_config::text::visible;
-use igra_core::UnixSeconds;
+use igra_core::{UnixSeconds, rounded_duration};
 use igra_group::Sompi;
 use maud::{Markup, html};
 
@@ -77,14 +77,8 @@ pub(super) fn for_people(at: UnixSeconds) -> String {
     date::time(at).replace('T', " ").replace('Z', " UTC")
 }
 
-/// Formats a duration in the largest unit that fits into it at least twice.
 pub(super) fn duration(seconds: u64) -> String {
-    const UNITS: [(u64, &str); 3] = [(86_400, "days"), (3_600, "h"), (60, "min")];
-    let unit = UNITS.into_iter().find(|(length, _)| seconds >= 2 * length);
-    unit.map_or_else(
-        || format!("{seconds}\u{a0}s"),
-        |(length, name)| format!("{}\u{a0}{name}", seconds / length),
-    )
+    rounded_duration(seconds, ["days", "h", "min", "s"]).replace(' ', "\u{a0}")
 }
 
 /// An address or an id. If there is little room, the middle is hidden, but copying it still copies all of it.
@@ -123,6 +117,14 @@ mod tests {
         let shown = stops(&[RequestStop::veto("cy", "<b>`1234567`\u{202e}")]).into_string();
 
         assert!(shown.contains(r"&lt;b&gt;`1234567`\u{202e}"), "{shown}");
+    }
+
+    #[test]
+    fn a_duration_has_the_largest_unit_of_which_there_are_two() {
+        let shown =
+            [0, 119, 120, 7_199, 7_200, 172_799, 172_800].map(|it| duration(it).replace('\u{a0}', "_"));
+
+        assert_eq!(shown, ["0_s", "119_s", "2_min", "119_min", "2_h", "47_h", "2_days"]);
     }
 
     #[test]

@@ -104,11 +104,8 @@ impl fmt::Display for Explanation {
     }
 }
 
-/// Formats a duration in the largest unit of which there are at least two.
 pub(super) fn duration(seconds: u64) -> String {
-    const UNITS: [(u64, &str); 3] = [(86_400, "days"), (3_600, "hours"), (60, "minutes")];
-    let unit = UNITS.into_iter().find(|(length, _)| seconds >= 2 * length);
-    unit.map_or_else(|| format!("{seconds} seconds"), |(length, name)| format!("{} {name}", seconds / length))
+    rounded_duration(seconds, ["days", "hours", "minutes", "seconds"])
 }
 
 /// `a`, `a and b`, `a, b and c`.
