@@ -17,7 +17,10 @@ use tokio::{
 };
 use tokio_rustls::TlsAcceptor;
 
-use crate::world::{AMOUNT, FUNDS, Plan, World, commands};
+use crate::{
+    status,
+    world::{AMOUNT, FUNDS, Plan, World, commands},
+};
 
 const GUIDE: &str = include_str!("../../../../docs/guides/approve-and-veto-payments.md");
 const LARGE: Sompi = Sompi(80 * igra_group::SOMPI_PER_KAS);
@@ -62,6 +65,10 @@ async fn a_freeze_at_one_member_binds_all_across_restarts_until_a_policy_lifts_i
 
     let told = follow(&world, "Freeze the group", "", ("cy", 0)).await;
     assert!(told.contains("is binding: it is confirmed by alpha, beta, so"), "{told}");
+    assert_eq!(
+        status::state(&world, &[0, 1]).await,
+        json!([false, "cannot pay: a guardian has frozen the group"])
+    );
     // Two stops of the same second and reason would have one hash.
     let again =
         format!("igra freeze --reason again --config beta/config.yaml --access anna {}", at(&world, 1));
@@ -79,6 +86,8 @@ async fn a_freeze_at_one_member_binds_all_across_restarts_until_a_policy_lifts_i
         shows_metric(&world, member, "igra_stops{kind=\"freeze\"} 2").await;
     }
     world.paid_once(&[]).await;
+    let from_one_member = status::state(&world, &[2]).await;
+    assert!(from_one_member[0].is_null(), "one member cannot show that a freeze binds: {from_one_member}");
 
     let lifted: Value = serde_yaml::from_str(told.lines().last().unwrap()).unwrap();
     let lifted: Vec<_> = serde_json::from_value(lifted["lifted"].clone()).unwrap();

@@ -37,6 +37,7 @@ mod small_coins;
 mod sources;
 mod split;
 mod statements;
+mod status;
 mod stops;
 mod takeover;
 mod tls;
