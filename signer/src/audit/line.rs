@@ -63,9 +63,10 @@ impl Line {
     /// Parses a line of a file, and returns the entry's number and its stored bytes. None if the text is not such a
     /// line, or if its fields do not match its bytes. The fields of another [`FORMAT`] cannot be checked, so they fail.
     pub fn read(text: &str) -> Option<(u64, Vec<u8>)> {
-        let line: Self = serde_json::from_str(text).ok()?;
-        let value = hex::decode(&line.bytes).ok()?;
-        (line == Self::of(line.entry, &value)).then_some((line.entry, value))
+        // Unlike a JSON value, which keeps the last, a YAML value refuses a key that occurs twice.
+        let fields: serde_yaml::Value = serde_json::from_str(text).ok()?;
+        let (entry, value) = (fields["entry"].as_u64()?, hex::decode(fields["bytes"].as_str()?).ok()?);
+        (fields == serde_yaml::to_value(Self::of(entry, &value)).ok()?).then_some((entry, value))
     }
 }
 

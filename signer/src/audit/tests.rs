@@ -270,6 +270,37 @@ fn a_line_whose_fields_or_bytes_were_changed_does_not_read() {
 }
 
 #[test]
+fn a_line_with_a_false_value_before_the_true_one_does_not_read() {
+    let text = serde_json::to_string(&Line::of(1, &taken())).unwrap();
+    for field in ["fact", "event", "verdict", "asked", "amountSompi", "hash"] {
+        let key = format!("\"{field}\":");
+        assert!(text.contains(&key), "{text}");
+
+        let doubled = text.replacen(&key, &format!("{key}\"false\",{key}"), 1);
+
+        assert_eq!(Line::read(&doubled), None, "{field}");
+    }
+}
+
+#[test]
+fn a_line_whose_details_are_hidden_in_a_text_does_not_read() {
+    let mut line = serde_json::to_value(Line::of(1, &taken())).unwrap();
+
+    line["asked"] = serde_json::json!({"$serde_json::private::RawValue": line["asked"].to_string()});
+
+    assert_eq!(Line::read(&line.to_string()), None);
+}
+
+#[test]
+fn a_line_that_another_program_has_reformatted_still_reads() {
+    let line = serde_json::to_value(Line::of(1, &taken())).unwrap();
+
+    let spaced = format!("{line:#}").replace('\n', " ").replace("anna", "\\u0061nna");
+
+    assert_eq!(Line::read(&spaced), Some((1, taken())));
+}
+
+#[test]
 fn a_journal_without_entries_makes_no_lines() {
     let folder = tempfile::tempdir().unwrap();
     files(folder.path(), &Rows::new()).write_up_to(0).unwrap();
