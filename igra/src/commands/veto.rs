@@ -1,6 +1,8 @@
 //! `igra veto`: a guardian vetoes one payment.
 
-use anyhow::{Result, ensure};
+use std::collections::BTreeMap;
+
+use anyhow::{Result, bail, ensure};
 use clap::Args;
 use futures::future::join_all;
 use igra_api::EventAnswer;
@@ -67,18 +69,12 @@ impl Veto {
                 "no member knows this payment: check it against `igra show held`. Add --source NAME if you passed \
                  an id, and also --unseen if the request has not arrived yet"
             ),
-            views => views.iter().flatten().take(1).for_each(|view| eprintln!("{}", summary(view))),
+            views => views.iter().flatten().take(1).for_each(|(_, view)| eprintln!("{}", summary(view))),
         }
         let stop = self.stop.give(&mut contact, Some(event), &progress).await?;
         let lacking = contact.group.members().len() - stop.members.len();
         let latest = views_of(&mut contact, event).await;
-        for view in latest.as_ref().or(views.as_ref()).into_iter().flatten() {
-            ensure!(
-                !is_too_late(view, lacking, contact.group.threshold().needed()),
-                "too late: {}",
-                visible(view.why())
-            );
-        }
+        check_in_time([&views, &latest], lacking, contact.group.threshold().needed())?;
         self.stop.report(&mut contact, &stop, &progress).await?;
         if latest.is_none() {
             progress.warn(
@@ -98,11 +94,21 @@ impl Veto {
     }
 }
 
-/// What the members that know an event say of it. `None` if none of them says whether it does.
-async fn views_of(contact: &mut Contact, event: EventKey) -> Option<Vec<EventAnswer>> {
+/// The view of each member that knows an event, by the member's position. `None` if no member has responded.
+type Views = Option<BTreeMap<usize, EventAnswer>>;
+
+async fn views_of(contact: &mut Contact, event: EventKey) -> Views {
     let asked = contact.signers.iter_mut().map(|signer| timeout(LOOK, view_of(signer, event)));
-    let answers = Vec::from_iter(join_all(asked).await.into_iter().flatten());
-    answers.iter().any(Result::is_ok).then(|| answers.into_iter().filter_map(|answer| answer.ok()?).collect())
+    let answers = Vec::from_iter(join_all(asked).await.into_iter().map(|answer| answer.ok()?.ok()));
+    let is_answered = answers.iter().any(Option::is_some);
+    is_answered.then(|| (0..).zip(answers).filter_map(|(at, answer)| Some((at, answer??))).collect())
+}
+
+/// Checks each member's newest view, which is that of the first lookup if the member missed the second.
+fn check_in_time(lookups: [&Views; 2], lacking: usize, needed: u8) -> Result<()> {
+    let newest = BTreeMap::from_iter(lookups.into_iter().flatten().flatten());
+    let late = newest.into_values().find(|view| is_too_late(view, lacking, needed));
+    late.map_or(Ok(()), |view| bail!("too late: {}", visible(view.why())))
 }
 
 /// Whether the payment has its partial signatures, or could get them from the members that lack the veto.
@@ -110,4 +116,24 @@ fn is_too_late(view: &EventAnswer, lacking: usize, needed: u8) -> bool {
     use SessionState::{Accepted, Assembled, Paid, Settled, Submitted};
     let is_signed = matches!(view.state, Assembled | Submitted | Accepted | Settled | Paid);
     !view.is_voiding() && (is_signed || view.partials.len() + lacking >= usize::from(needed))
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{from_value, json};
+
+    use super::*;
+
+    #[test]
+    fn a_members_newest_view_counts_even_if_it_misses_the_second_lookup() {
+        let view = |state, kind| from_value(json!({"event": "ab".repeat(32), "state": state, "kind": kind}));
+        let of = |member, state, kind| Some(BTreeMap::from([(member, view(state, kind).unwrap())]));
+        let signed = of(0, "submitted", "pay");
+
+        for latest in [None, Some(BTreeMap::new()), of(1, "verified", "pay"), of(1, "submitted", "void")] {
+            assert!(check_in_time([&signed, &latest], 0, 2).is_err(), "{latest:?}");
+        }
+        assert!(check_in_time([&signed, &of(0, "submitted", "void")], 0, 2).is_ok());
+        assert!(check_in_time([&of(0, "verified", "pay"), &signed], 0, 2).is_err());
+    }
 }
