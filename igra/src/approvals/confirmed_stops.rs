@@ -17,7 +17,7 @@ use serde::Serialize;
 use tokio::time::timeout;
 
 use super::Contact;
-use crate::connect::Signer;
+use crate::connect::{Signer, binding::stop_binds};
 
 /// One member that hangs must not keep a guardian waiting.
 const PATIENCE: Duration = Duration::from_secs(3);
@@ -83,10 +83,8 @@ fn stops(shown: Vec<Stops>, group: &Group, since: UnixSeconds) -> Vec<GuardianSt
     let named = shown.into_iter().flat_map(|shown| shown.stops).map(|named| (id(&named.ruling), named));
     let stop = |(id, StopView { by, ruling, .. })| {
         let members = vouching.remove(&id).unwrap_or_default();
-        let lacking = group.members().len() - members.len();
-        // A member that confirms the stop may be dishonest, so a quorum is required too.
-        let sure = lacking < usize::from(group.threshold().needed())
-            && members.len() >= usize::from(group.quorum().get());
+        let (threshold, quorum) = (group.threshold().needed(), group.quorum().get().into());
+        let sure = stop_binds(members.len(), group.members().len(), threshold, quorum);
         GuardianStop { hash: ruling.says.hash(group.id()), by, ruling, members, sure }
     };
     BTreeMap::from_iter(named).into_iter().map(stop).collect()

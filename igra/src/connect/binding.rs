@@ -1,4 +1,4 @@
-//! Decides whether enough members have a halt or a cancel for it to bind the group.
+//! Decides whether enough members have a halt, a cancel, a veto or a freeze for it to bind the group.
 
 use anyhow::{Result, ensure};
 
@@ -15,6 +15,11 @@ pub fn check(command: &str, members: &[&str], obeying: &[&str], quorum: usize, a
         without.join(", ")
     );
     Ok(())
+}
+
+/// Whether the members without a veto or freeze are too few to sign. One that has it may lie, so it needs a quorum too.
+pub fn stop_binds(confirming: usize, members: usize, threshold: u8, quorum: usize) -> bool {
+    members < confirming + usize::from(threshold) && confirming >= quorum
 }
 
 #[cfg(test)]

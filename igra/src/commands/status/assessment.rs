@@ -17,9 +17,11 @@ use serde_json::json;
 
 use crate::{
     cluster::{kubectl, operator::Stored},
+    connect::binding::stop_binds,
     terminal::in_words,
 };
 
+pub const FROZEN_GROUP: &str = "cannot pay: a guardian has frozen the group";
 pub const PARTLY_FROZEN: &str =
     "unknown: too few members report the guardian's freeze to show that it is binding";
 pub const UNFUNDED: &str = "cannot pay: the wallet has no funds";
@@ -81,15 +83,15 @@ impl Evidence<'_> {
         let quorum = group_of(&self.group.spec).map_or(specs.len(), |it| usize::from(it.quorum().get()));
         let count = |can_sign| members.iter().filter(|member| member.can_sign == can_sign).count();
         let (sure, unseen, all) = (count(Some(true)), count(None), members.len());
-        let is_frozen = findings.iter().any(|finding| finding.check.as_deref() == Some(FROZEN));
+        let frozen = findings.iter().filter(|finding| finding.check.as_deref() == Some(FROZEN)).count();
         let has_moved =
             self.has_moved || self.checks().any(|check| check.details.get(MOVED) == Some(&true.into()));
         let (can_pay, state) = if has_moved {
             (Some(false), "cannot pay: the group has moved".to_owned())
-        } else if is_frozen && sure + unseen >= quorum {
+        } else if stop_binds(frozen, all, self.group.spec.threshold, quorum) {
+            (Some(false), FROZEN_GROUP.to_owned())
+        } else if frozen > 0 && sure + unseen >= quorum {
             (None, PARTLY_FROZEN.to_owned())
-        } else if is_frozen {
-            (Some(false), "cannot pay: a guardian has frozen the group".to_owned())
         } else if sure + unseen < quorum {
             (Some(false), format!("cannot pay: {sure} of {all} members can sign, and {quorum} are needed"))
         } else if self.group.spec.suspend && sure < quorum && specs.iter().all(|it| it.local.is_some()) {
@@ -239,7 +241,8 @@ impl Evidence<'_> {
         let mut findings = findings.to_vec();
         findings.retain(|it| suspended.is_none() || it.check.as_deref() != Some(GOSSIP));
         // A database on a deleted PVC is lost when its pod stops, so no warning may come before the rescue.
-        findings.retain(|it| it.fails || !self.has_reason(Reason::ClaimDeleted));
+        let is_warning = |it: &Finding| !it.fails || BLOCKING.contains(&it.check.as_deref().unwrap_or(""));
+        findings.retain(|it| !(is_warning(it) && self.has_reason(Reason::ClaimDeleted)));
         let start = |at| json!([{"op": "remove", "path": format!("/spec/members/{at}/local/suspend")}]);
         let of_operator = match self.stored {
             Stored::Abandoned { namespace } => Some(step(

@@ -6,12 +6,13 @@ use igra_config::text::visible;
 use serde_json::json;
 
 use super::{
-    assessment::{PARTLY_FROZEN, UNFUNDED},
+    assessment::{FROZEN_GROUP, PARTLY_FROZEN, UNFUNDED},
     inside::{Reached, print_holds, print_money, print_payments},
 };
 use crate::{
     connect::{
         Target,
+        binding::stop_binds,
         deadline::{Deadline, with_notice},
     },
     terminal::Output,
@@ -30,11 +31,11 @@ pub(super) async fn show(target: &Target, output: Output) -> Result<()> {
         network, address, threshold, quorum, members, state: MemberState { member, .. }, ..
     } = &inside.seen;
     let able = members.iter().filter(|peer| peer.trouble.is_none()).count();
-    let is_available = able >= usize::from(*quorum);
-    let (all, needed) = (members.len(), usize::from(*quorum));
+    let (all, quorum) = (members.len(), usize::from(*quorum));
+    let is_available = able >= quorum;
     let (can_pay, state) = match is_available {
         _ if inside.seen.has_moved() => (Some(false), "cannot pay: the group has moved".to_owned()),
-        _ if frozen + needed > all => (Some(false), "cannot pay: a guardian has frozen the group".to_owned()),
+        _ if stop_binds(frozen, all, *threshold, quorum) => (Some(false), FROZEN_GROUP.to_owned()),
         false => {
             (Some(false), format!("cannot pay: {able} of {all} members can sign, and {quorum} are needed"))
         }

@@ -1,5 +1,7 @@
 //! The part of `igra status` that needs a token: funds, stops and waiting payments.
 
+use std::collections::BTreeSet;
+
 use anyhow::{Context, Result};
 use futures::future::join_all;
 use igra_api::{ErrorCode, EventAnswer, EventQuery, GroupAnswer, Refusal, routes};
@@ -53,16 +55,13 @@ impl Reached {
         let balances =
             views.iter().flatten().filter(|view| view.node_synced).map(|view| view.balance_sompi.0);
         let is_unfunded = balances.max() == Some(Sompi::ZERO);
-        let frozen = views.iter().flatten().filter(|view| view.freeze().is_some()).count();
+        let frozen = views.iter().flatten().filter(|view| view.freeze().is_some());
+        let frozen = BTreeSet::from_iter(frozen.map(|view| &view.state.member)).len();
         // A member that is down must not hide why the others refuse.
         let best =
             views.into_iter().min_by_key(|view| view.as_ref().err().map(|error| !error.is::<Refusal>()));
-        Ok(Self {
-            signers,
-            is_unfunded,
-            frozen,
-            seen: best.context("the group has no members in this cluster")??,
-        })
+        let seen = best.context("the group has no members in this cluster")??;
+        Ok(Self { signers, is_unfunded, frozen, seen })
     }
 
     /// At the deadline, it returns the waiting payments that it has by then.

@@ -86,7 +86,7 @@ async fn a_freeze_at_one_member_binds_all_across_restarts_until_a_policy_lifts_i
         shows_metric(&world, member, "igra_stops{kind=\"freeze\"} 2").await;
     }
     world.paid_once(&[]).await;
-    let from_one_member = status::state(&world, &[2]).await;
+    let from_one_member = status::state(&world, &[2, 2]).await;
     assert!(from_one_member[0].is_null(), "one member cannot show that a freeze binds: {from_one_member}");
 
     let lifted: Value = serde_yaml::from_str(told.lines().last().unwrap()).unwrap();

@@ -56,6 +56,24 @@ fn no_combination_of_faults_is_called_ready_and_each_has_one_next_step() {
 }
 
 #[test]
+fn the_group_is_called_frozen_only_if_a_quorum_has_the_freeze() {
+    use Is::*;
+    for (members, quorum, is_binding) in [
+        ([Frozen, Frozen, Well], 2, true),
+        ([Frozen, Frozen, Frozen], 3, true),
+        ([Frozen, Well, Well], 2, false),
+        ([Frozen, Halted, Well], 2, false),
+        ([Frozen, Well, Well], 3, false),
+    ] {
+        let assessment =
+            assessment(members, &Stored::Current, |group| group["spec"]["quorum"] = quorum.into());
+
+        assert_eq!(assessment.state == FROZEN_GROUP, is_binding, "{members:?}, {quorum}");
+        assert_ne!(assessment.can_pay, Some(true));
+    }
+}
+
+#[test]
 fn the_next_step_is_for_the_cause_that_must_be_fixed_first() {
     use Is::*;
     for (members, command) in [
@@ -144,9 +162,12 @@ fn a_suspended_member_a_deleted_pvc_and_a_deleted_policy_each_have_their_own_ste
 }
 
 #[test]
-fn neither_a_warning_nor_an_unreadable_lease_hides_the_rescue_of_a_deleted_pvc() {
-    for stored in [Stored::Current, Stored::Unchecked("forbidden".to_owned())] {
-        let assessment = assessment([Is::Warning, Is::Well, Is::Well], &stored, |group| {
+fn no_warning_freeze_or_unreadable_lease_hides_the_rescue_of_a_deleted_pvc() {
+    let unchecked = Stored::Unchecked("forbidden".to_owned());
+    for (first, stored) in
+        [(Is::Warning, &Stored::Current), (Is::Warning, &unchecked), (Is::Frozen, &Stored::Current)]
+    {
+        let assessment = assessment([first, Is::Well, Is::Well], stored, |group| {
             group["status"]["conditions"][1] = condition("Ready", "False");
             group["status"]["conditions"][1]["reason"] = Reason::ClaimDeleted.as_ref().into();
         });
