@@ -4,5 +4,5 @@ pub mod confirm;
 pub mod output;
 pub mod progress;
 
-pub use output::{Output, as_text, by_text, in_words, now, shell_word, time};
+pub use output::{Output, as_text, by_text, duration, in_words, now, shell_word, time};
 pub use progress::{Bar, Progress, lines_as_text};

@@ -69,6 +69,11 @@ pub fn now() -> u64 {
     Timestamp::now().as_second().unsigned_abs()
 }
 
+/// Seconds in the form that flags accept, such as `1h 30m`.
+pub fn duration(seconds: u64) -> humantime::Duration {
+    std::time::Duration::from_secs(seconds).into()
+}
+
 /// Seconds since 1970 as a date.
 pub fn time(seconds: u64) -> Timestamp {
     i64::try_from(seconds)

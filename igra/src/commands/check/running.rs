@@ -1,10 +1,7 @@
 //! The items that only a running group shows in full.
 
-use std::time::Duration;
-
 use anyhow::{Context, Result};
 use futures::future::{join_all, try_join_all};
-use humantime::format_duration;
 use igra_api::{CheckStatus, HealthCheck, routes};
 use igra_config::health::OWNERS;
 use igra_crds::{
@@ -22,7 +19,7 @@ use crate::{
     cluster::{Cluster, operator::Stored},
     connect::{ClusterGroup, port_forward},
     keys::member,
-    terminal::{Progress, in_words, now},
+    terminal::{Progress, duration, in_words, now},
 };
 
 const NOT_RUNNING: &str = "only a running group shows this";
@@ -231,7 +228,7 @@ fn backups(settings: &Settings<'_>, running: Option<&RunningGroup>) -> Item {
         return Id::Backups.unmet("the backups are too rare", "set spec.backup.every to a few hours at most");
     }
     let fix = "see docs/runbook.md#backups-are-old";
-    let old = |age: u64| format!("the last backup is {} old", format_duration(Duration::from_secs(age)));
+    let old = |age: u64| format!("the last backup is {} old", duration(age));
     match running.map(|it| &it.backup_age) {
         Some(Ok(Some(age))) if *age <= oldest => Id::Backups.met(old(*age)),
         Some(Ok(Some(age))) => Id::Backups.unmet(old(*age), fix),

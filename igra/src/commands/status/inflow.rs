@@ -1,11 +1,12 @@
 //! Warns before UTXOs arrive faster than the policy lets the group consolidate them.
 
-use std::time::Duration;
-
 use igra_api::{WalletActivity, WalletAnswer, routes};
 use igra_group::{SOMPI_PER_KAS, Sompi};
 
-use crate::connect::{Signer, first_answer};
+use crate::{
+    connect::{Signer, first_answer},
+    terminal::duration,
+};
 
 /// UTXOs that arrive in fewer periods in a row are a batch, and have no rate.
 const LEAST_PERIODS: usize = 4;
@@ -57,7 +58,7 @@ impl Growth {
             "about {} more UTXOs arrive in {} than payments spend. Consolidating them costs {fees}, and the \
              policy's internalFees allows {max}: raise internalFees.max to {} KAS",
             over_window(self.utxos),
-            humantime::format_duration(Duration::from_secs(seconds)),
+            duration(seconds),
             (u128::from(fees.0) * ADVISED_PERCENT / 100).div_ceil(u128::from(SOMPI_PER_KAS))
         ))
     }

@@ -16,7 +16,7 @@ use super::{
     origin::{CallRejected, Log, Origin, RateLimited},
     state::{RelayerState, Route},
 };
-use crate::terminal::{Progress, in_words};
+use crate::terminal::{Progress, duration, in_words};
 
 /// How often the relayer logs how long it needs to catch up.
 const REPORT_EVERY: Duration = Duration::from_secs(60);
@@ -233,10 +233,7 @@ impl BlockScanner {
 /// Estimates the time to catch up, from a backlog that went from `before` to `behind` blocks in `elapsed`.
 fn time_left(before: u64, behind: u64, elapsed: Duration) -> String {
     match behind.saturating_mul(elapsed.as_secs()).checked_div(before.saturating_sub(behind)) {
-        Some(seconds) => {
-            let rounded = Duration::from_secs((seconds / 60 * 60).saturating_add(60));
-            format!("about {} left", humantime::format_duration(rounded))
-        }
+        Some(seconds) => format!("about {} left", duration((seconds / 60 * 60).saturating_add(60))),
         None => "the relayer is not catching up. Raise --calls-per-second, or use a node that allows larger \
                  ranges of blocks"
             .to_owned(),

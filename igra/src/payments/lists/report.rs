@@ -9,7 +9,7 @@ use igra_group::Sompi;
 use serde_json::json;
 
 use super::{check::Outlook, lines::ListPayment};
-use crate::terminal::Output;
+use crate::terminal::{Output, duration};
 
 /// The numbers of lines by their ends.
 #[derive(Debug, Default, PartialEq, Eq)]
@@ -102,7 +102,7 @@ impl ListReport {
             "{settled} settled now, {earlier} paid earlier, {under_way} pending{held}, {void} \
              void{not_known}.\nThat took {} and {}{merged}{fee}. The result of each \
              line is in {}.",
-            humantime::format_duration(Duration::from_secs(seconds)),
+            duration(seconds),
             plural(transactions, "transaction", "transactions"),
             results.display()
         );

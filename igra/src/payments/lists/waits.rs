@@ -1,15 +1,12 @@
 //! Says what a list will wait for because of the group's UTXOs.
 
-use std::time::Duration;
-
-use humantime::format_duration;
 use igra_api::{InternalFeeBudget, ReserveStatus, UtxoClass, WalletAnswer};
 use igra_config::text::plural;
 use igra_group::{SOMPI_PER_KAS, Sompi};
 use serde::Serialize;
 
 use super::spending::Spending;
-use crate::payments::refills;
+use crate::{payments::refills, terminal::duration};
 
 /// Roughly the fee of one payment in a full transaction, and the least for the rest of a list, on a quiet network.
 const FEE_OF_PAYMENT: u64 = 100_000;
@@ -123,18 +120,14 @@ impl<'a> Unpaid<'a> {
         let are_rewards = latest.iter().any(|class| class.mining_rewards);
         let message = format!(
             "the list waits about {} for {} that are too recent to spend",
-            in_words(seconds),
+            duration(seconds),
             if are_rewards { "mining rewards" } else { "deposits or change" }
         );
-        Some(match deadline_seconds.filter(|deadline| seconds >= *deadline) {
+        Some(match deadline_seconds.filter(|deadline| seconds >= *deadline).map(duration) {
             None => Wait::warning(Reason::Maturity, message),
             Some(deadline) => Wait::shortage(
                 Reason::Maturity,
-                format!(
-                    "{message}, but the deadline of the source {} is {}",
-                    self.source,
-                    in_words(deadline)
-                ),
+                format!("{message}, but the deadline of the source {} is {deadline}", self.source),
             ),
         })
     }
@@ -157,7 +150,7 @@ fn consolidation(spending: Spending, budget: InternalFeeBudget) -> Option<Wait> 
     let enough = max.0.saturating_sub(free.0).saturating_add(fees.0).saturating_add(fees.0 / 4);
     let message = format!(
         "{message}, but the policy's internalFees has {free} left of {max} in {}: raise internalFees.max to {} KAS",
-        in_words(budget.seconds),
+        duration(budget.seconds),
         enough.div_ceil(SOMPI_PER_KAS)
     );
     Some(Wait::shortage(Reason::InternalFees, message))
@@ -165,10 +158,6 @@ fn consolidation(spending: Spending, budget: InternalFeeBudget) -> Option<Wait> 
 
 fn sum(utxos: &[UtxoClass]) -> Sompi {
     utxos.iter().map(|class| class.sum_sompi.0).fold(Sompi::ZERO, Sompi::saturating_add)
-}
-
-fn in_words(seconds: u64) -> String {
-    format_duration(Duration::from_secs(seconds)).to_string()
 }
 
 #[cfg(test)]
