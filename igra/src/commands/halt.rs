@@ -64,9 +64,8 @@ impl Halt {
     async fn halt(&self, reached: ClusterGroup, all: &[String]) -> Result<()> {
         let progress = Progress::new();
         let name = reached.group.name_any();
-        let of_group = if all.len() > 1 { format!(" of {name}") } else { String::new() };
         let signers = reached.signers(&reached.local(), &reached.access.halt_token()?);
-        let (halted, running) = self.halt_each(signers, &of_group).await;
+        let (_, running) = self.halt_each(signers, &name).await;
         reached.warn_of_remote_members(&progress, "is not halted by this command");
         let successor = reached.successor().await.filter(|name| !all.contains(name)).map(|name| {
             format!(
@@ -94,7 +93,6 @@ impl Halt {
         check_binding(&reached)
             .await
             .inspect_err(|_| successor.iter().for_each(|words| progress.warn(words)))?;
-        progress.done(verdict(&name, &halted));
         successor.map_or(Ok(()), |words| bail!(words))
     }
 
@@ -108,7 +106,7 @@ impl Halt {
             Some(access) => Some(access.halt_token()?),
             None => urls.token()?,
         };
-        let (halted, failed) = self.halt_each(urls.signers(&token).await, "").await;
+        let (halted, failed) = self.halt_each(urls.signers(&token).await, "the group").await;
         let mut members = BTreeSet::from_iter(halted.iter().flat_map(|answer| answer.members.clone()));
         // Signers of version 0.1 name the members only to a token that reads.
         if members.is_empty() && !halted.is_empty() {
@@ -126,12 +124,11 @@ impl Halt {
              its host, or stop its signer. {FREEZE}",
             Vec::from_iter(members).join(", ")
         );
-        Progress::new().done(verdict("the group", &halted));
         Ok(())
     }
 
     /// Returns the responses of the members that are halted, and the names of those that are not.
-    async fn halt_each(&self, mut signers: Vec<Signer>, of_group: &str) -> (Vec<HaltAnswer>, Vec<String>) {
+    async fn halt_each(&self, mut signers: Vec<Signer>, group: &str) -> (Vec<HaltAnswer>, Vec<String>) {
         let (order, progress) = (AdminRequest::new(self.reason.clone()), Progress::new());
         let answers = join_all(signers.iter_mut().map(|signer| signer.call(routes::HALT, &order))).await;
         let (mut halted, mut running) = (Vec::new(), Vec::new());
@@ -139,18 +136,17 @@ impl Halt {
             match answer {
                 Ok(answer) => halted.push(answer),
                 Err(error) => {
-                    progress.warn(format!("{member}{of_group}: {}", in_words(&error)));
+                    progress.warn(format!("could not halt {group} at {member}: {}", in_words(&error)));
                     running.push(member);
                 }
             }
         }
+        let members = Vec::from_iter(BTreeSet::from_iter(halted.iter().map(|it| it.member.as_str())));
+        if !members.is_empty() {
+            progress.done(format!("{group} is halted at {}, until `igra resume`", members.join(", ")));
+        }
         (halted, running)
     }
-}
-
-fn verdict(group: &str, halted: &[HaltAnswer]) -> String {
-    let members = Vec::from_iter(BTreeSet::from_iter(halted.iter().map(|answer| answer.member.as_str())));
-    format!("{group} is halted at {}, until `igra resume`", members.join(", "))
 }
 
 /// All local members are halted. They know whether the members in other clusters are.

@@ -78,7 +78,7 @@ async fn every_command_works_through_one_load_balancer() {
     behind.world.fleet.signers[2].stop().await.unwrap();
     let told = behind.refused(&format!("igra halt --reason drill {all}")).await;
 
-    assert!(told.contains("gamma may still sign"), "{told}");
+    assert!(told.contains("is halted at alpha, beta,") && told.contains("gamma may still sign"), "{told}");
     assert_eq!(behind.halted().await, [true, true]);
     behind.world.stop().await;
 }
