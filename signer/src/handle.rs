@@ -248,7 +248,7 @@ impl ApiHandle {
     }
 
     pub(crate) async fn admin_command(&self, input: Input) -> Result<Result<(), Ignored>, NoAnswer> {
-        self.ask(|answer| Request::Command { input: Box::new(input), answer }).await
+        self.ask(|answer| Request::Order { input: Box::new(input), answer }).await
     }
 
     async fn ask<T>(&self, request: impl FnOnce(oneshot::Sender<T>) -> Request) -> Result<T, NoAnswer> {

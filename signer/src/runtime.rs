@@ -284,7 +284,7 @@ impl Signer {
                 let both = self.both.as_ref().ok_or_else(|| "this member has no owners".to_owned());
                 turn.answer(answer, both.and_then(|both| both.previous(newest, &file)));
             }
-            Request::Command { input, answer } => {
+            Request::Order { input, answer } => {
                 let ignored = self.input(*input, turn);
                 turn.answer(answer, ignored.map_or(Ok(()), Err));
             }

@@ -107,7 +107,7 @@ impl Loop {
                 Request::ReadPreviousPolicy { answer, .. } => drop(answer.send(Err(String::new()))),
                 Request::Compact { answer } => drop(answer.send(())),
                 Request::Closed { after, answer, .. } => drop(answer.send(self.closed(after))),
-                Request::Command { input, answer } => drop(answer.send(self.obey(*input))),
+                Request::Order { input, answer } => drop(answer.send(self.obey(*input))),
             }
         }
     }

@@ -160,7 +160,8 @@ pub enum Request {
         answer: oneshot::Sender<Option<UnixSeconds>>,
     },
     /// An admin command, or a person's approval, veto or freeze. The response is sent when its writes are committed.
-    Command {
+    #[doc(alias = "AdminCommand")]
+    Order {
         /// The command as an input of the core.
         input: Box<Input>,
         /// Gets `Ok` if the core applied the command, or the reason why the core ignored it.
