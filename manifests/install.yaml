@@ -15,8 +15,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
 spec:
   podSelector:
     matchLabels:
@@ -57,8 +57,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
 spec:
   maxUnavailable: 1
   unhealthyPodEvictionPolicy: AlwaysAllow
@@ -77,8 +77,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
 automountServiceAccountToken: false
 ---
 # Source: igra-operator/templates/crds/grouppolicies.igra.dev.yaml
@@ -4082,8 +4082,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
     rbac.authorization.k8s.io/aggregate-to-view: "true"
 rules:
 - apiGroups: [igra.dev]
@@ -4099,8 +4099,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
 rules:
 - apiGroups: [igra.dev]
   resources: [signergroups]
@@ -4151,8 +4151,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: ClusterRole
@@ -4172,8 +4172,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
 rules:
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
@@ -4190,8 +4190,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
 rules:
 - apiGroups: [coordination.k8s.io]
   resources: [leases]
@@ -4211,8 +4211,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -4232,8 +4232,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -4253,8 +4253,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
 spec:
   replicas: 2
   # Operators of two versions must not take turns, because each would restart the signers with its own settings.
@@ -4269,8 +4269,8 @@ spec:
         app.kubernetes.io/instance: igra
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: igra-operator
-        app.kubernetes.io/version: 0.4.0
-        helm.sh/chart: igra-operator-0.4.0
+        app.kubernetes.io/version: 0.5.0
+        helm.sh/chart: igra-operator-0.5.0
     spec:
       serviceAccountName: igra-operator
       automountServiceAccountToken: true
@@ -4280,7 +4280,7 @@ spec:
       - {"labelSelector":{"matchLabels":{"app.kubernetes.io/instance":"igra","app.kubernetes.io/name":"igra-operator"}},"maxSkew":1,"topologyKey":"kubernetes.io/hostname","whenUnsatisfiable":"ScheduleAnyway"}
       containers:
       - name: operator
-        image: "igra.dev/operator:0.4.0"
+        image: "igra.dev/operator:0.5.0"
         imagePullPolicy: Never
         resources:
           limits:
@@ -4293,7 +4293,7 @@ spec:
         - run
         - --refuse-unknown-fields
         - --lease=igra-system/igra-operator
-        - --signer-image=igra.dev/signer:0.4.0
+        - --signer-image=igra.dev/signer:0.5.0
         - --log-format=json
         - --log-level=info
         ports:
@@ -4319,8 +4319,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
 spec:
   matchConstraints:
     resourceRules:
@@ -4343,7 +4343,7 @@ spec:
       object.spec.replicas <= 1 && size(variables.pod.containers) == 1 && !has(variables.pod.initContainers)
   - message: the image must be signerImage or one of signerImages in the values of the operator's chart
     expression: >-
-      variables.container.image in ["igra.dev/signer:0.4.0"]
+      variables.container.image in ["igra.dev/signer:0.5.0"]
   - message: hooks and probes may run no other command, and may contact no other host
     expression: >-
       !has(variables.container.lifecycle) && ['startupProbe', 'livenessProbe', 'readinessProbe'].all(p,
@@ -4401,8 +4401,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
 spec:
   matchConstraints:
     resourceRules:
@@ -4425,7 +4425,7 @@ spec:
       object.spec.replicas <= 1 && size(variables.pod.containers) == 1 && !has(variables.pod.initContainers)
   - message: the image must be signerImage or one of signerImages in the values of the operator's chart
     expression: >-
-      variables.container.image in ["igra.dev/signer:0.4.0"]
+      variables.container.image in ["igra.dev/signer:0.5.0"]
   - message: hooks and probes may run no other command, and may contact no other host
     expression: >-
       !has(variables.container.lifecycle) && ['startupProbe', 'livenessProbe', 'readinessProbe'].all(p,
@@ -4513,8 +4513,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
 spec:
   matchConstraints:
     resourceRules:
@@ -4541,8 +4541,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
 spec:
   matchConstraints:
     resourceRules:
@@ -4569,8 +4569,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   matchConstraints:
@@ -4593,8 +4593,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   # With Fail, no namespace of the cluster could be deleted while the definition of SignerGroup is missing.
@@ -4625,8 +4625,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   # This one guards the namespace after its group is deleted.
@@ -4653,8 +4653,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   matchConstraints:
@@ -4682,8 +4682,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   matchConstraints:
@@ -4714,8 +4714,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   matchConstraints:
@@ -4742,8 +4742,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   # With Fail, nobody could delete these pods while the API server cannot read PodDisruptionBudgets.
@@ -4787,8 +4787,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   matchConstraints:
@@ -4820,8 +4820,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   matchConstraints:
@@ -4855,8 +4855,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
 spec:
   policyName: signer-pods.igra-operator.igra-system
   validationActions: [Deny]
@@ -4870,8 +4870,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
 spec:
   policyName: companion-pods.igra-operator.igra-system
   validationActions: [Deny]
@@ -4885,8 +4885,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
 spec:
   policyName: own-objects.igra-operator.igra-system
   validationActions: [Deny]
@@ -4900,8 +4900,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
 spec:
   policyName: own-claims.igra-operator.igra-system
   validationActions: [Deny]
@@ -4915,8 +4915,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: delete-group.igra-operator.igra-system
@@ -4931,8 +4931,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: delete-namespace.igra-operator.igra-system
@@ -4948,8 +4948,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: delete-volumes.igra-operator.igra-system
@@ -4965,8 +4965,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: delete-keys.igra-operator.igra-system
@@ -4981,8 +4981,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: delete-database.igra-operator.igra-system
@@ -4997,8 +4997,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: delete-definition.igra-operator.igra-system
@@ -5013,8 +5013,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: kaspa-nodes.igra-operator.igra-system
@@ -5030,8 +5030,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: older-definition.igra-operator.igra-system
@@ -5046,8 +5046,8 @@ metadata:
     app.kubernetes.io/instance: igra
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.4.0
-    helm.sh/chart: igra-operator-0.4.0
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
   annotations: {helm.sh/resource-policy: keep}
 spec:
   policyName: older-operator.igra-operator.igra-system

@@ -9,7 +9,7 @@ image:
 imagePullSecrets: []
 
 # The default signer image, for SignerGroups that do not set spec.image.
-signerImage: igra.dev/signer:0.4.0
+signerImage: igra.dev/signer:0.5.0
 # Additional images that a SignerGroup may set in spec.image. A signer can read its member's keys, so the operator
 # rejects any other image.
 signerImages: []

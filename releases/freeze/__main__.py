@@ -20,8 +20,6 @@ COPIED = {
     "manifests/samples": "resources",
     "charts/igra-operator/values.yaml": "chart",
     "charts/igra-operator/profiles": "chart",
-    "signer/core/examples": "examples/core",
-    "signer/examples": "examples/signer",
 }
 
 

@@ -20,6 +20,7 @@ const LAST_EVENT: EventKey = EventKey::from_bytes([0xe2; 32]);
 const PROPOSAL: ProposalId = ProposalId::from_bytes([0xa1; 32]);
 const TRANSACTION: TransactionId = TransactionId::from_bytes([0xb1; 32]);
 const CONFIG: ConfigDigest = ConfigDigest::from_bytes([0xc1; 32]);
+const ASKED_STOPS: ([u8; 32], Option<[u8; 32]>) = ([0xd6; 32], Some([0xd7; 32]));
 const COIN: Outpoint = Outpoint { transaction: TransactionId::from_bytes([0xb2; 32]), index: 3 };
 
 pub fn group() -> Group {
@@ -142,11 +143,34 @@ fn later_kinds() -> Vec<Message> {
         Message::FirstPaid(101),
         Message::Announces(vec![announce(0xd3), announce(0xd4)]),
         Message::Rulings(RulingsMessage {
-            rulings: vec![ruling(yes), ruling(stop)],
+            rulings: vec![ruling(yes), ruling(stop.clone())],
             vouches: true,
             time: UnixSeconds(103),
         }),
+        Message::Stops(from_fields((
+            Some(ASKED_STOPS),
+            vec![
+                NamedStop::Cancel { event: EVENT, by: "anna: twice".to_owned() },
+                NamedStop::Guardian { ruling: ruling(stop), by: "cy".to_owned() },
+            ],
+        ))),
+        Message::AskStops(from_fields(ASKED_STOPS)),
+        Message::Withheld(Body { proposal: proposal(ProposalKind::Pay) }),
+        Message::PaidHistory(from_fields((
+            History {
+                asked: AskHistory { from: 104, to: 105, after: None },
+                upto: None,
+                moved: false,
+                ended: Vec::new(),
+            },
+            vec![(EVENT, Sompi(106), Script::of_wallet(group().wallet()), "desk")],
+        ))),
     ]
+}
+
+/// A body that only the core can construct.
+fn from_fields<T: borsh::BorshDeserialize>(fields: impl borsh::BorshSerialize) -> T {
+    borsh::from_slice(&borsh::to_vec(&fields).unwrap()).unwrap()
 }
 
 /// A code is sent as its position among the codes.

@@ -5,7 +5,7 @@ import * as https from "node:https";
 
 import { type Json, isObject, parse } from "./models.js";
 
-const USER_AGENT = "igra-client-typescript/0.4.0";
+const USER_AGENT = "igra-client-typescript/0.5.0";
 const TLS_ADVICE = ". The certificate must be valid for this host, and a private CA must be in the option ca";
 const MAX_BODY_BYTES = 64 * 1024 * 1024;
 const LONGEST_RETRY_AFTER_SECONDS = 300;

@@ -113,7 +113,7 @@ spec:
         - --yes
       # Makes the pod ready only while the node has caught up. Drains and rolling updates wait for that.
       - name: probe
-        image: "registry.example/igra/signer:0.4.0"
+        image: "registry.example/igra/signer:0.5.0"
         imagePullPolicy: IfNotPresent
         args: [probe, "--node=grpc://127.0.0.1:16210", "--listen=0.0.0.0:8081"]
         securityContext:

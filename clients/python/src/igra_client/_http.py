@@ -18,7 +18,7 @@ from ._models import Json, T
 
 Query = Mapping[str, str | int | None]
 
-_USER_AGENT = "igra-client-python/0.4.0"
+_USER_AGENT = "igra-client-python/0.5.0"
 _TLS_ADVICE = ". The certificate must be valid for this host, and a private CA must be in ca_file"
 _MAX_BODY_BYTES = 64 * 1024 * 1024
 _LONGEST_RETRY_AFTER = 300

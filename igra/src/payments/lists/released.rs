@@ -14,7 +14,7 @@ use crate::payments::request::Wallet;
 
 #[test]
 fn the_lines_that_a_release_settled_count_as_paid_with_their_transactions() {
-    for release in ["0.1-second", "0.1-third", "0.2", "0.3"] {
+    for release in ["0.1-second", "0.1-third", "0.2", "0.3", "0.4"] {
         resume(&Path::new(env!("CARGO_MANIFEST_DIR")).join("../releases").join(release));
     }
 }

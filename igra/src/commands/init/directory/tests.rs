@@ -8,7 +8,7 @@ use crate::keys::{Joined, KeysAre};
 
 const SAMPLE: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../manifests/samples/production");
 const PRODUCTION: &str = "--network testnet-10 --dir production --bucket s3://BUCKET/igra --bucket-env s3.env \
-    --probe-image registry.example/igra/signer:0.4.0";
+    --probe-image registry.example/igra/signer:0.5.0";
 
 /// To update the sample, run this test with `UPDATE_SAMPLE=1`.
 #[test]

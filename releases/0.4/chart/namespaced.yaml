@@ -1,0 +1,2 @@
+# Restricts the operator and its permissions to the namespace treasury, which must exist.
+watchNamespaces: [treasury]

@@ -1,0 +1,5 @@
+# Adds metrics scraping, alerts and dashboards to the defaults. Requires the Prometheus operator.
+serviceMonitor: {enabled: true}
+podMonitor: {enabled: true}
+prometheusRule: {enabled: true}
+dashboards: {enabled: true}

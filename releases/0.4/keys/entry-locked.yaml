@@ -1,0 +1,4 @@
+name: locked
+network: simnet
+publicKey: b24fff74d598706140448521320cb40a2ee5144b12d837b8402b4488144bef5a
+transportId: 9aeb0ce31686ac0d176d06bba9236237f8610cc5c2a2fc3ae9876382caf3b6c4

@@ -1,0 +1,4 @@
+name: plain
+network: simnet
+publicKey: cc1dd43851e1cc957f4427fefd5f15fe4139014ee33fc29b9d717d9b05346d47
+transportId: 6b790610659fb3b396394e2e1eeaaf48c12b3c4fdfff0a80d8956b4446c8f729
