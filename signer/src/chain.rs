@@ -5,7 +5,7 @@
 //! let chain = Chain::spawn(&config.kaspa_node.endpoints, &group, beginning, inputs, metrics);
 //! let outcome = chain.submitter().submit(&transaction).await;
 //! ```
-//! The signer's loop receives [`Input::Chain`], [`Input::BlockTime`], [`Input::CovenantCoins`] and [`Input::Wallet`].
+//! The signer's loop receives [`Input::Chain`], [`Input::BlockTime`] and [`Input::Wallet`].
 //! If a polling round fails, the loop gets one [`Input::NodeDown`], and the round is retried after 100 ms to 5 s. UTXOs
 //! are read in the background. If that fails, the loop keeps its last UTXOs, unless they now exceed the limit.
 

@@ -37,6 +37,8 @@ pub enum Step {
     Stalled(String),
     /// The group needs all members that are ready.
     NoneToSpare,
+    /// This member's release is too old to work in one group with the new pods.
+    TooOld(String),
 }
 
 /// The next step for a group, by the lines of its local members.
@@ -59,6 +61,9 @@ pub fn next(lines: &[Line], terms: Terms<'_>, now: Timestamp) -> Step {
             .find(|line| has_turn(line) && !line.status.ready)
             .map_or(Step::Done, wait_for);
     };
+    if let Some(line) = outdated.iter().find(|line| is_too_old(line)) {
+        return Step::TooOld(name(line));
+    }
     let unproven: Vec<&Line> = current.into_iter().filter(|line| !is_proven(line, now)).collect();
     let is_all_down = wanted.iter().all(|line| !line.status.ready);
     // A correction reaches the member that has the turn at once. Another broken member has to wait until the settings are
@@ -83,6 +88,10 @@ pub fn next(lines: &[Line], terms: Terms<'_>, now: Timestamp) -> Step {
         Some(_) => Step::NoneToSpare,
         None => Step::Await(name(first)),
     }
+}
+
+fn is_too_old(line: &Line) -> bool {
+    line.health.as_ref().and_then(|health| health.version.as_deref()).is_some_and(igra_group::is_too_old)
 }
 
 /// A quarantine ends by itself, but only with a Kaspa node.
@@ -132,7 +141,11 @@ mod tests {
     }
 
     fn step_after(updating: Option<&str>, needed_here: usize, pods: &[Option<PodFacts>]) -> Step {
-        let lines: Vec<Line> = ["alpha", "beta", "gamma"]
+        next(&lines_of(pods), Terms { needed_here, updating, deadline_seconds: DEADLINE_SECONDS }, ago(0))
+    }
+
+    fn lines_of(pods: &[Option<PodFacts>]) -> Vec<Line> {
+        ["alpha", "beta", "gamma"]
             .iter()
             .zip(pods)
             .map(|(name, pod)| Line {
@@ -146,8 +159,20 @@ mod tests {
                 health: None,
                 pod: pod.unwrap_or_default(),
             })
-            .collect();
-        next(&lines, Terms { needed_here, updating, deadline_seconds: DEADLINE_SECONDS }, ago(0))
+            .collect()
+    }
+
+    #[test]
+    fn no_rollout_begins_while_a_member_runs_a_release_that_is_too_old() {
+        let terms = Terms { needed_here: 2, updating: None, deadline_seconds: DEADLINE_SECONDS };
+        for (version, expected) in
+            [("0.3.0", Step::TooOld("gamma".to_owned())), ("0.4.0", Step::Replace("alpha".to_owned()))]
+        {
+            let mut lines = lines_of(&[Some(ready(true, 900)); 3]);
+            lines[2].health.get_or_insert_default().version = Some(version.to_owned());
+
+            assert_eq!(next(&lines, terms, ago(0)), expected);
+        }
     }
 
     #[test]

@@ -118,7 +118,7 @@ fn settings(line: &Line, rollout: Option<&Step>, old: Option<&SignerGroupStatus>
     let changing = match rollout {
         Some(Step::Replace(member) | Step::Await(member) | Step::Stalled(member)) => Some(member.as_str()),
         Some(Step::Written) | None => updating(old),
-        Some(Step::Done | Step::NoneToSpare) => None,
+        Some(Step::Done | Step::NoneToSpare | Step::TooOld(_)) => None,
     };
     line.is_wanted().then_some(match line.pod.outdated {
         _ if changing == Some(&line.status.name) => SettingsState::Updating,

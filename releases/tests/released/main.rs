@@ -2,9 +2,7 @@
 
 mod client;
 mod commands;
-mod examples;
 mod frozen;
-mod items;
 mod keygen;
 mod keys;
 mod kubernetes;
@@ -13,6 +11,5 @@ mod lists;
 mod logs;
 mod member;
 mod messages;
-mod old_names;
 mod signers;
 mod stores;

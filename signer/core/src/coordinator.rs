@@ -67,7 +67,6 @@ impl<R: Rules> Coordinator<R> {
             Input::SignFailed { proposal, reason } => self.on_sign_failed(proposal, reason)?,
             Input::Chain(update) => self.on_chain(update),
             Input::Wallet(update) => self.on_wallet(update),
-            Input::CovenantCoins(coins) => self.chain.set_covenant_coins(coins),
             Input::NodeDown => self.on_node_down(),
 
             Input::Submitted { transaction, outcome } => self.on_submitted(transaction, outcome)?,

@@ -42,6 +42,7 @@ mod predecessor;
 mod reserve;
 mod restrictions;
 mod threshold;
+mod version;
 mod wallet;
 
 pub use amount::{AmountError, SOMPI_PER_KAS, Sompi};
@@ -56,4 +57,5 @@ pub use predecessor::Predecessor;
 pub use reserve::{ReserveRecovery, ReserveRule};
 pub use restrictions::{Above, Restrictions};
 pub use threshold::{MAX_MEMBERS, Quorum, Threshold, ThresholdError};
+pub use version::{UPGRADE_FIRST, is_too_old};
 pub use wallet::{Wallet, WalletError};

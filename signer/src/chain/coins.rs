@@ -6,17 +6,13 @@ use std::time::{Duration, Instant};
 
 use igra_core::{AcceptedBlock, BlockId, Input, WalletUpdate};
 use igra_group::{Group, Network};
-use igra_tx::{Outpoint, Script};
+use igra_tx::Script;
 use kaspa_addresses::Address;
 use tokio::{task::JoinSet, time::timeout};
 
 use super::{
-    NodeError, NodeHealth,
-    expiring::Expiring,
-    purpose::Purpose,
-    rpc::NodeConnection,
-    server_state::server_state,
-    wallet::{self, Utxos},
+    NodeError, NodeHealth, expiring::Expiring, purpose::Purpose, rpc::NodeConnection,
+    server_state::server_state, wallet,
 };
 
 /// How often the UTXOs are read even if the DAA score has not changed.
@@ -48,8 +44,6 @@ pub(super) struct Coins {
     last: Option<Read>,
     failed: Option<ReadFailure>,
     changed_by: Changes,
-    /// The UTXOs with a covenant that were last reported to the core.
-    covenants: Vec<Outpoint>,
     /// How many outputs the chain has added since the wallet last fitted into memory.
     uncounted: usize,
 }
@@ -79,7 +73,6 @@ struct RunningRead {
 
 struct ReadResult {
     update: WalletUpdate,
-    covenants: Vec<Outpoint>,
     /// The node's time for the read: the duration of the UTXO call, less that of a small call.
     work: Duration,
 }
@@ -107,15 +100,7 @@ impl Coins {
             script: Script::of_wallet(group.wallet()),
         };
         let changed_by = Changes { blocks: Expiring::after(group.depths().final_), undone: false };
-        Self {
-            wallet,
-            under_way: None,
-            last: None,
-            failed: None,
-            changed_by,
-            covenants: Vec::new(),
-            uncounted: 0,
-        }
+        Self { wallet, under_way: None, last: None, failed: None, changed_by, uncounted: 0 }
     }
 
     /// Whether a read has succeeded since [`Coins::forget`].
@@ -131,7 +116,7 @@ impl Coins {
     pub(super) async fn are_none(&self, connection: &NodeConnection) -> Result<bool, NodeError> {
         match wallet::utxos(&connection.for_purpose(Purpose::Coins), &self.wallet.addresses).await {
             Err(NodeError::TooManyUtxos { .. }) => Ok(false),
-            read => Ok(read?.coins.is_empty()),
+            read => Ok(read?.is_empty()),
         }
     }
 
@@ -170,12 +155,8 @@ impl Coins {
         }
     }
 
-    /// Returns the inputs for the loop when a read has ended. Begins a new read when it is time.
-    pub(super) async fn next(
-        &mut self,
-        connection: &NodeConnection,
-        health: &NodeHealth,
-    ) -> Option<Vec<Input>> {
+    /// Returns the input for the loop when a read has ended. Begins a new read when it is time.
+    pub(super) async fn next(&mut self, connection: &NodeConnection, health: &NodeHealth) -> Option<Input> {
         let is_elsewhere = |reading: &RunningRead| reading.endpoint != connection.endpoint();
         if self.under_way.as_ref().is_some_and(is_elsewhere) {
             self.under_way = None;
@@ -190,7 +171,7 @@ impl Coins {
         let RunningRead { since, virtual_daa, .. } = self.under_way.take()?;
         let (at, took) = (Instant::now(), since.elapsed());
         match ended {
-            Ok(Ok(ReadResult { update, covenants, work })) => {
+            Ok(Ok(ReadResult { update, work })) => {
                 let (pause, synced) =
                     (pause_after(update.coins.len() + update.predecessor.len(), work), health.is_usable());
                 self.last = Some(Read { virtual_daa, synced, at, pause });
@@ -198,15 +179,12 @@ impl Coins {
                 if self.failed.take().is_some() {
                     tracing::info!("the group's UTXOs can be read again");
                 }
-                let changed = (covenants != self.covenants).then(|| Input::CovenantCoins(covenants.clone()));
-                self.covenants = covenants;
-                let wallet = Input::Wallet(WalletUpdate { synced, ..update });
-                Some(changed.into_iter().chain([wallet]).collect())
+                Some(Input::Wallet(WalletUpdate { synced, ..update }))
             }
             // This error lasts until an administrator acts, so the core must stop trusting its last UTXOs.
             Ok(Err(error @ NodeError::TooManyUtxos { .. })) => {
                 self.fail(ReadFailure { error: error.to_string(), at, pause: took * SHARE });
-                self.last.take().map(|_| vec![Input::NodeDown])
+                self.last.take().map(|_| Input::NodeDown)
             }
             Ok(Err(error)) => {
                 if self.failed.is_some() {
@@ -255,9 +233,8 @@ impl WalletAddresses {
         // This comes first, so that the time for connecting does not count.
         let fee_rate = wallet::fee_rate(connection).await?;
         let asked = Instant::now();
-        let Utxos { mut coins, mut covenants } = wallet::utxos(connection, &self.addresses).await?;
+        let mut coins = wallet::utxos(connection, &self.addresses).await?;
         let predecessor = coins.extract_if(.., |coin| coin.script != self.script).collect();
-        covenants.retain(|outpoint| coins.binary_search_by_key(outpoint, |coin| coin.outpoint).is_ok());
         let answered = Instant::now();
         // The DAA score is read after the UTXOs, so that it is never older than they are. Otherwise the core could
         // wrongly assume that it has read all blocks that led to these UTXOs.
@@ -265,7 +242,7 @@ impl WalletAddresses {
         let (virtual_daa, synced) = (state.virtual_daa, state.is_usable());
         let work = (answered - asked).saturating_sub(answered.elapsed());
         let update = WalletUpdate { virtual_daa, coins, predecessor, fee_rate, synced };
-        Ok(ReadResult { update, covenants, work })
+        Ok(ReadResult { update, work })
     }
 }
 

@@ -83,7 +83,7 @@ async fn probe(node: &Node, group: &Group) -> Result<Trial, NodeError> {
     connection.call("get_virtual_chain_from_block_v2", LIMIT, chain).await?;
     let start = Instant::now();
     let coins = match info.has_utxo_index {
-        true => Some(wallet::utxos(&connection, &[group.wallet().address()]).await?.coins.len()),
+        true => Some(wallet::utxos(&connection, &[group.wallet().address()]).await?.len()),
         false => None,
     };
     Ok(Trial {

@@ -34,7 +34,7 @@ impl Node {
         let addresses = [reserve.address(), reserve.cold_address()]
             .map(|text| Address::try_from(text.as_str()).expect("a reserve derives valid addresses"));
         let most = (connection.most_utxos() / SHARE_OF_LIMIT).min(MOST_UTXOS);
-        Ok((wallet::at_most(&connection, &addresses, most).await?.coins, health.virtual_daa))
+        Ok((wallet::at_most(&connection, &addresses, most).await?, health.virtual_daa))
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use igra_tx::{Coin, FeeRate, MINIMUM_SOMPI_PER_GRAM, Outpoint, kaspa};
+use igra_tx::{Coin, FeeRate, MINIMUM_SOMPI_PER_GRAM, kaspa};
 use kaspa_addresses::Address;
 use kaspa_grpc_client::GrpcClient;
 use kaspa_rpc_core::{RpcFeeEstimate, api::rpc::RpcApi};
@@ -19,13 +19,10 @@ const LIMIT: Duration = Duration::from_secs(5);
 const COINS_LIMIT: Duration = Duration::from_secs(60);
 
 /// The UTXOs at some addresses at one moment, in canonical order.
-pub(super) struct Utxos {
-    pub coins: Vec<Coin>,
-    /// The outpoints of the UTXOs that are bound to a covenant.
-    pub covenants: Vec<Outpoint>,
-}
-
-pub(super) async fn utxos(connection: &NodeConnection, addresses: &[Address]) -> Result<Utxos, NodeError> {
+pub(super) async fn utxos(
+    connection: &NodeConnection,
+    addresses: &[Address],
+) -> Result<Vec<Coin>, NodeError> {
     at_most(connection, addresses, connection.most_utxos()).await
 }
 
@@ -33,23 +30,21 @@ pub(super) async fn at_most(
     connection: &NodeConnection,
     addresses: &[Address],
     most: usize,
-) -> Result<Utxos, NodeError> {
+) -> Result<Vec<Coin>, NodeError> {
     let entries = connection.call_for_utxos(METHOD, COINS_LIMIT, addresses, most).await?;
     // Decoding a large wallet would hold up the other tasks of this thread.
     let decoded = spawn_blocking(move || decode(entries)).await;
     decoded.ok().flatten().ok_or(NodeError::Incomplete { method: METHOD, field: "whole UTXO" })
 }
 
-fn decode(entries: Vec<Bytes>) -> Option<Utxos> {
-    let (mut coins, mut covenants) = (Vec::with_capacity(entries.len()), Vec::new());
+fn decode(entries: Vec<Bytes>) -> Option<Vec<Coin>> {
+    let mut coins = Vec::with_capacity(entries.len());
     for entry in entries {
         let (outpoint, entry) = utxo_stream::decode(&entry)?;
-        covenants.extend(entry.covenant_id.map(|_| kaspa::from_outpoint(outpoint)));
         coins.extend(kaspa::coin(outpoint, &entry));
     }
     coins.sort_unstable_by_key(|coin: &Coin| coin.outpoint);
-    covenants.sort_unstable();
-    Some(Utxos { coins, covenants })
+    Some(coins)
 }
 
 /// The fee per gram with which a transaction is accepted within about a minute.

@@ -277,16 +277,14 @@ impl Watch {
         self.lasting_error = None;
         // The core receives UTXOs only after it has received the blocks that led to them.
         if matches!(next, Next::Later)
-            && let Some(inputs) = self.coins.next(connection, &health).await
+            && let Some(input) = self.coins.next(connection, &health).await
         {
-            for input in inputs {
-                if let Input::Wallet(wallet) = &input {
-                    self.relevance.own_coins.note_wallet(&wallet.coins);
-                    let (began, ended) = (self.coins.read_from(), wallet.virtual_daa);
-                    (self.observer.report)(Observation::CoinsRead { began, ended });
-                }
-                self.send(input).await?;
+            if let Input::Wallet(wallet) = &input {
+                self.relevance.own_coins.note_wallet(&wallet.coins);
+                let (began, ended) = (self.coins.read_from(), wallet.virtual_daa);
+                (self.observer.report)(Observation::CoinsRead { began, ended });
             }
+            self.send(input).await?;
         }
         self.show(&health);
         Ok(next)

@@ -130,6 +130,9 @@ impl Checks {
             checks
                 .push(Check::timed("transport-key", async { (CheckStatus::Fail, message.to_owned()) }).await);
         }
+        if let Some(too_old) = known.too_old {
+            checks.push(Check::timed("versions", async { (CheckStatus::Warn, too_old) }).await);
+        }
         if let Some(signed) = known.signed_policy {
             let check = Check::timed(OWNERS, async { owners(&signed, known.needs_confirmation) }).await;
             checks.push(check.with(DELAYED_UNTIL, signed.delayed_until.map(|until| until.0)));

@@ -38,6 +38,8 @@ pub(crate) struct LoopSnapshot {
     pub(crate) balance_sompi: u64,
     /// The members that can approve payments.
     pub(crate) able: Vec<String>,
+    /// The members whose release is too old for this one, if there are any.
+    pub(crate) too_old: Option<String>,
 }
 
 impl LoopHealth {
@@ -74,6 +76,7 @@ impl LoopHealth {
             policy_hash: policy_hash.to_owned(),
             balance_sompi: view.balance.0,
             able: view.able_names().map(str::to_owned).collect(),
+            too_old: too_old(view),
         };
     }
 
@@ -84,6 +87,13 @@ impl LoopHealth {
     fn known(&self) -> MutexGuard<'_, LoopSnapshot> {
         self.0.lock().expect("nothing panics while it holds these texts")
     }
+}
+
+fn too_old(view: &GroupView) -> Option<String> {
+    let old = view.members.iter().filter(|member| member.trouble == Some(Trouble::TooOld));
+    let old =
+        Vec::from_iter(old.filter_map(|it| Some(format!("{} runs {:?}", it.name, it.software.as_ref()?))));
+    (!old.is_empty()).then(|| format!("{}: {}", old.join(", "), igra_group::UPGRADE_FIRST))
 }
 
 fn describe_quarantine(view: &QuarantineView) -> String {

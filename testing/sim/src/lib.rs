@@ -35,7 +35,6 @@ mod owners;
 mod people;
 mod perform;
 mod phases;
-mod previous;
 mod promised;
 mod recorder;
 mod reserve;

@@ -73,9 +73,6 @@ impl<R: Rules> World<R> {
     }
 
     pub(crate) fn deliver(&mut self, to: MemberIndex, envelope: Vec<u8>) {
-        if !self.hears(to, &envelope) {
-            return;
-        }
         // A liar's coordinator would halt at the first of the liar's own lies.
         if !self.overhear(to, &envelope) {
             return;

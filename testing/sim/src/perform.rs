@@ -304,9 +304,7 @@ impl<R: Rules> World<R> {
         }
         let signer = &self.signers[&member];
         self.checks.leaves(&self.chain, &self.group, member, &signer.disk, kind, body);
-        if self.speaks(member, kind, body) {
-            self.sign_and_carry(member, to, kind, numbers, body);
-        }
+        self.sign_and_carry(member, to, kind, numbers, body);
     }
 
     pub(crate) fn sign_and_carry(

@@ -58,8 +58,6 @@ pub struct Scenario {
     pub moves_ms: u64,
     /// A member that is away for longer than its node remembers.
     pub away: Option<MemberIndex>,
-    /// Members that use the previous version until the faults stop.
-    pub previous: BTreeSet<MemberIndex>,
     /// How long after the first loss a disk goes back in time once more; 0: never.
     pub again_ms: u64,
     /// Any number of members whose disks go back in time in a way that they are sure to notice.
@@ -111,7 +109,6 @@ impl Scenario {
             consolidates,
             moves_ms,
             away: None,
-            previous: BTreeSet::new(),
             again_ms,
             restored,
             total_loss: false,
@@ -123,11 +120,8 @@ impl Scenario {
         scenario.draw_ways_of_life(rng);
         // It takes no number from the run, so a seed without oversight runs as if there were no such thing.
         scenario.oversight = Oversight::draw(rng.clone(), &scenario);
-        scenario.has_bridges = scenario.previous.is_empty() && rng.clone().gen_range(0..61) % 6 == 5;
-        scenario.has_reserve = seed % 100 >= 90
-            && scenario.previous.is_empty()
-            && scenario.moves_ms == 0
-            && scenario.volume == 0;
+        scenario.has_bridges = rng.clone().gen_range(0..61) % 6 == 5;
+        scenario.has_reserve = seed % 100 >= 90 && scenario.moves_ms == 0 && scenario.volume == 0;
         Upheavals::draw(seed, &mut scenario);
         scenario
     }
@@ -155,7 +149,6 @@ impl Scenario {
             consolidates: false,
             moves_ms: 0,
             away: None,
-            previous: BTreeSet::new(),
             again_ms: 0,
             restored: BTreeMap::new(),
             total_loss: false,
@@ -166,18 +159,15 @@ impl Scenario {
         }
     }
 
-    /// Some of the other members are away for long, some wait for their upgrade, or all are restored at once.
+    /// One of the other members is away for long, or all are restored at once.
     fn draw_ways_of_life(&mut self, rng: &mut StdRng) {
         let mut members: Vec<MemberIndex> = (0..self.shape.members).map(MemberIndex).collect();
         members.retain(|member| !self.faulty.contains_key(member) && !self.restored.contains_key(member));
-        let (leaves, waits) = (rng.gen_range(0..10) == 0, rng.gen_range(0..8) == 0);
+        let leaves = rng.gen_range(0..10) == 0;
         // A member learns what it missed from f + 1 others that have all their records.
         let others_know = self.restored.is_empty() && self.faulty.values().all(is_lying);
         if leaves && others_know && self.shape.members > 1 {
             self.away = members.choose(rng).copied();
-        } else if waits && !members.is_empty() {
-            let count = rng.gen_range(1..=members.len());
-            self.previous = members.choose_multiple(rng, count).copied().collect();
         } else if self.restored.is_empty() && self.faulty.is_empty() && self.moves_ms == 0 {
             self.total_loss = rng.gen_range(0..5) == 0;
         }
@@ -185,7 +175,7 @@ impl Scenario {
 
     /// Whether the other members can tell one member everything that it has lost.
     pub(crate) fn keeps_history(&self) -> bool {
-        let is_undisturbed = self.away.is_none() && self.previous.is_empty() && !self.total_loss;
+        let is_undisturbed = self.away.is_none() && !self.total_loss;
         is_undisturbed && self.restored.is_empty() && self.faulty.values().all(is_lying)
     }
 
@@ -209,9 +199,8 @@ impl Scenario {
     pub fn faults(&self) -> BTreeSet<Fault> {
         let faulty = self.faulty.values().flatten();
         let away = self.away.map(|_| Fault::HistoryGap);
-        let previous = self.previous.first().map(|_| Fault::PreviousVersion);
         let drawn = self.chances.keys().chain(faulty).chain(self.restored.values()).copied();
-        drawn.chain(away).chain(previous).collect()
+        drawn.chain(away).collect()
     }
 }
 
@@ -256,9 +245,6 @@ impl fmt::Display for Scenario {
         }
         if let Some(member) = self.away {
             write!(f, "; {} {}", name(member), Fault::HistoryGap.name())?;
-        }
-        for member in &self.previous {
-            write!(f, "; {} speaks the {}", name(*member), Fault::PreviousVersion.name())?;
         }
         self.oversight.fmt(f)?;
         self.upheavals.fmt(f)

@@ -118,7 +118,6 @@ fn calmer(scenario: &Scenario) -> impl Iterator<Item = Scenario> {
         of(|s| s.upheavals.new_guardian_keys = false),
         of(|s| s.upheavals.disks_in_turn = false),
         of(|s| s.upheavals.clocks_step = false),
-        of(|s| s.previous.clear()),
         of(|s| s.again_ms = 0),
         of(|s| s.turn_ms = 0),
         of(|s| s.survivors = s.shape.members),

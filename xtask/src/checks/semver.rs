@@ -1,4 +1,4 @@
-//! Compares the public Rust items with those of releases, by cargo-semver-checks.
+//! Compares the public Rust items with those of the last release, by cargo-semver-checks.
 
 use std::{
     fs,
@@ -19,28 +19,12 @@ use crate::{
     released, setup, workspace,
 };
 
-/// Each release with its libraries.
-const RELEASES: [(&str, &[&str]); 3] =
-    [("ba67056f", CRATES.split_at(11).0), ("1ba75f5d", &CRATES), ("2554e5fb", &CRATES)];
+const LAST_RELEASE: &str = "3d0c8cc1";
 
-/// The libraries whose items are promised, in the order in which they were released.
-const CRATES: [&str; 13] = [
-    "igra_config",
-    "igra_core",
-    "igra_crds",
-    "igra_devnet",
-    "igra_events",
-    "igra_group",
-    "igra_keys",
-    "igra_operator",
-    "igra_ports",
-    "igra_signer",
-    "igra_tx",
-    "igra_api",
-    "igra_scripts",
-];
+/// The libraries whose items are promised.
+const CRATES: [&str; 1] = ["igra_api"];
 
-/// What `docs/reference/releases.md` of these releases announces: structs gain fields, and enums gain variants.
+/// What `docs/internals/rust-api.md` announces: structs gain fields, and enums gain variants.
 const ANNOUNCED: [&str; 2] = ["constructible_struct_adds_field", "enum_variant_added"];
 
 /// Each finding in the tool's output starts with this.
@@ -55,16 +39,12 @@ pub fn check(bench: &Bench) -> Result<Report> {
     let (places, program) = (bench.places, setup::provide_semver_checks(bench.places)?);
     let scratch = places.own_scratch("semver")?;
     let new = describe(bench, places, &CRATES, &scratch.join("new"))?;
-    let mut notes = Vec::new();
-    for (release, crates) in RELEASES {
-        let released = released::sources(places, release, places::made(scratch.join(release))?)
-            .with_context(|| format!("the clone lacks the release {release}: run git fetch --unshallow"))?;
-        let old = describe(bench, &released, crates, &scratch.join("old"))?;
-        let allowed = compare(&program, crates, &old, &new).with_context(|| format!("release {release}"))?;
-        notes.push(format!("{} crates against {release}, {allowed} allowed findings", crates.len()));
-    }
+    let released = released::sources(places, LAST_RELEASE, places::made(scratch.join(LAST_RELEASE))?)
+        .with_context(|| format!("the clone lacks the release {LAST_RELEASE}: run git fetch --unshallow"))?;
+    let old = describe(bench, &released, &CRATES, &scratch.join("old"))?;
+    let allowed = compare(&program, &CRATES, &old, &new)?;
     places::remove(&scratch)?;
-    Ok(Report::Counted(notes.join("; ")))
+    Ok(Report::Counted(format!("{allowed} allowed findings against {LAST_RELEASE}")))
 }
 
 /// Compares two folders with rustdoc's JSON. Returns the number of findings that break no promise.

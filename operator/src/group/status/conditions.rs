@@ -225,6 +225,7 @@ fn progressing(facts: &Facts<'_>) -> ConditionValue {
             let why = described(line.into_iter()).unwrap_or_default();
             (ConditionStatus::False, Reason::Stalled, format!("{}: {why}", words_of(step)))
         }
+        Step::TooOld(_) => (ConditionStatus::False, Reason::Stalled, words_of(step)),
         Step::Replace(_) | Step::Await(_) if needs_all => {
             let pause = "payments pause while a member restarts, because the quorum requires every member";
             (ConditionStatus::True, Reason::RollingOut, format!("{}; {pause}", words_of(step)))
@@ -248,6 +249,10 @@ fn words_of(step: &Step) -> String {
              restarted"
                 .to_owned()
         }
+        Step::TooOld(member) => format!(
+            "no member is restarted, because member {member} runs a release that is too old: {}",
+            igra_group::UPGRADE_FIRST
+        ),
         Step::Stalled(member) => format!(
             "member {member} has not become ready with the new settings, so the rollout waits until the \
              member is ready or the settings are corrected (to apply the settings to all members at once, \

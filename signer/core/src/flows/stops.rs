@@ -26,10 +26,10 @@ impl<R: Rules> Coordinator<R> {
         self.peers.up().into_iter().for_each(|peer| self.ask_for_stops(peer));
     }
 
-    fn send_named_stops(&mut self, mut peers: Vec<MemberIndex>, stops: Vec<NamedStop>) {
-        peers.retain(|peer| {
-            R::holds(Rule::StopsShared) && !stops.is_empty() && !self.peers.is_before_0_4(peer)
-        });
+    fn send_named_stops(&mut self, peers: Vec<MemberIndex>, stops: Vec<NamedStop>) {
+        if stops.is_empty() || !R::holds(Rule::StopsShared) {
+            return;
+        }
         let message = Message::Stops(StopsMessage { asked: None, stops });
         peers.into_iter().for_each(|peer| self.out.send(To::Member(peer), &message));
     }

@@ -62,7 +62,7 @@ pub enum Message {
     FormerSources(Vec<SourceName>),
     /// A receiver that has closed this request opens it again, so that it gets a void.
     Reopen(Announce),
-    /// The DAA score of the group's first payment or void. Only earlier releases send it, and it is ignored.
+    /// Never sent, and ignored. It keeps the numbers of the later kinds.
     FirstPaid(u64),
     /// Several [`Self::Announce`] bodies under one signature.
     Announces(Vec<Announce>),
@@ -75,7 +75,7 @@ pub enum Message {
     /// Replaces an approval that a cancel, veto, freeze or halt withholds. It counts towards no quorum, but proposers
     /// must know that the anchor rule binds the sender to this proposal.
     Withheld(Body),
-    /// In place of a [`Self::History`] that has recent payments, for members of version 0.4 or later.
+    /// In place of a [`Self::History`] that has recent payments.
     PaidHistory(PaidHistory),
 }
 
@@ -105,7 +105,7 @@ pub struct Hello {
     pub config: ConfigDigest,
     /// The digest of the sender's policy, so that administrators notice when policies differ.
     pub policy: PolicyDigest,
-    /// The sender's software version. Proposers build only transactions that this version approves.
+    /// The sender's software version.
     pub software: String,
     /// The sender's sweep tag, if it is in quarantine.
     pub tag: Option<[u8; 32]>,
@@ -114,7 +114,7 @@ pub struct Hello {
     pub standing: Standing,
 }
 
-/// The last messages that the sender of a [`Hello`] had received. Empty from a member of version 1.
+/// The last messages that the sender of a [`Hello`] had received.
 #[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Standing {
     /// The last message received from each member, in script order. The sender's own entry is its last sent message.
@@ -312,21 +312,6 @@ pub enum Unread {
     /// A newer version wrote the body. That is not a fault, because members of two versions work together.
     #[error("the body has more fields than are known here: a newer version wrote it")]
     Newer,
-}
-
-impl Hello {
-    pub(crate) fn is_version_0_1(&self) -> bool {
-        self.is_version("0.1.")
-    }
-
-    pub(crate) fn is_before_0_4(&self) -> bool {
-        ["0.1.", "0.2.", "0.3."].into_iter().any(|version| self.is_version(version))
-    }
-
-    /// The test of an upgrade builds version 0.1.0 as `0.0.0-was-0.1.0`.
-    pub(crate) fn is_version(&self, start: &str) -> bool {
-        self.software.split('-').any(|part| part.starts_with(start))
-    }
 }
 
 impl Message {

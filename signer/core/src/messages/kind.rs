@@ -48,7 +48,7 @@ pub enum MessageKind {
     FormerSources,
     /// A closed request that a client has sent again.
     Reopen,
-    /// Obsolete: the DAA score of the group's first payment or void.
+    /// Never sent. It keeps the numbers of the later kinds.
     FirstPaid,
     /// Several payment requests with their evidence.
     Announces,

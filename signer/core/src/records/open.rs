@@ -53,8 +53,6 @@ pub struct Records {
     pub(crate) key_date: KeyDate,
     /// Whether the signer process found that the database lacks writes that were synced.
     pub(crate) is_behind: bool,
-    /// Whether an earlier version recorded that there is a gap, but perhaps not where.
-    pub(super) gap_somewhere: bool,
     /// Events that too few members reported as paid or voided in a gap, each with one reported transaction.
     pub(crate) disputed: BTreeMap<EventKey, TransactionId>,
     pub(crate) statements: Statements,

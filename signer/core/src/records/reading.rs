@@ -12,12 +12,11 @@ use igra_tx::{Outpoint, TransactionId};
 use super::{
     audit::{AuditEntry, AuditLog},
     chain::{ChainRecord, ParentRecord},
-    gaps::{Gap, GapState},
     journal::Journal,
     keys::*,
     open::Records,
-    row::{Family, RecordError, VERSION},
-    versions::{PastRecord, Recorded},
+    row::{FIRST_VERSION, Family, RecordError, VERSION},
+    versions::Recorded,
 };
 use crate::values::{AuditHead, BlockId, PolicySignature};
 
@@ -32,16 +31,9 @@ impl Records {
         Self::load(Arc::new(rows))
     }
 
-    pub(crate) fn finish(&mut self) -> Result<(), RecordError> {
-        self.place_gap();
+    pub(crate) fn finish(&self) -> Result<(), RecordError> {
         self.refuse_lost_bodies()?;
         self.refuse_misplaced()
-    }
-
-    fn place_gap(&mut self) {
-        if std::mem::take(&mut self.gap_somewhere) && self.gaps.open().is_none() {
-            self.gaps.add(Gap { from: 0, to: u64::MAX, state: GapState::Open });
-        }
     }
 
     /// Refuses a record that is stored under another record's key. It would count for the wrong event or proposal.
@@ -122,10 +114,7 @@ impl Records {
             Family::Meta if key == EPOCH => self.epoch = row.read()?,
             Family::Meta if key == QUARANTINE => self.quarantine = Some(row.read()?),
             Family::Meta if key == PROHIBITIONS => self.prohibitions = row.read()?,
-            Family::Meta if key == PAST => {
-                let PastRecord { past, gap } = row.read()?;
-                (self.past, self.gap_somewhere) = (Some(past), gap);
-            }
+            Family::Meta if key == PAST => self.past = Some(row.read()?),
             Family::Meta if key == BIRTH => self.first_start = Some(row.read()?),
             Family::Meta if key == HALT => self.halt = Some(row.read()?),
             Family::Meta if key == HALT_ORDERS => self.halt_reasons = row.read()?,
@@ -209,7 +198,7 @@ pub(crate) struct Stored<'a> {
 /// Reads a value in the version in which it was written.
 pub(crate) fn decode<T: Recorded>(value: &[u8]) -> Option<T> {
     let (version, bytes) = value.split_first()?;
-    (1..=VERSION).contains(version).then(|| T::read_version(*version, bytes))?
+    (FIRST_VERSION..=VERSION).contains(version).then(|| T::read_version(*version, bytes))?
 }
 
 impl Stored<'_> {

@@ -42,7 +42,6 @@ impl Records {
             source_names,
             key_date,
             is_behind: _,
-            gap_somewhere: _,
             disputed,
             statements,
             parents,

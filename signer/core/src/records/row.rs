@@ -5,6 +5,8 @@ use strum::{Display, IntoStaticStr, VariantArray};
 
 /// The version in which records are written. Records of earlier versions can be read.
 pub(crate) const VERSION: u8 = 12;
+/// The version that the first release wrote.
+pub(crate) const FIRST_VERSION: u8 = 4;
 
 /// A column family of the database: one kind of row. Stored keys contain a family's position in this list, so a new
 /// family goes at its end.

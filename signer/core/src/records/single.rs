@@ -10,9 +10,10 @@ use super::{
     open::Records,
     policy::VolumeEntry,
     promise::{ApprovalRecord, OutboxRecord},
+    readiness::Past,
     reading::Stored,
     row::{Family, RecordError},
-    versions::{PastRecord, Recorded},
+    versions::Recorded,
 };
 
 /// Reads the value of a row. Any value that does not have the right form is an error.
@@ -110,6 +111,6 @@ pub(crate) fn is_live(journal: &dyn Journal, family: Family, key: &[u8]) -> bool
 
 /// The highest promise number of this signer that a peer showed and that the database lacks.
 pub(crate) fn past_promise(journal: &dyn Journal) -> u64 {
-    let past: Option<PastRecord> = read_row(journal, Family::Meta, PAST).ok().flatten();
-    past.map_or(0, |record| record.past.promise)
+    let past: Option<Past> = read_row(journal, Family::Meta, PAST).ok().flatten();
+    past.map_or(0, |past| past.promise)
 }

@@ -134,21 +134,6 @@ fn a_chain_row_of_an_unknown_kind_is_skipped() {
 }
 
 #[test]
-fn a_gap_of_version_2_keeps_its_range_and_one_without_a_range_covers_the_whole_chain() {
-    let row = |family, key: &[u8], value: Vec<u8>| (family, key.to_vec(), [vec![2], value].concat());
-    let past = row(Family::Meta, PAST, borsh::to_vec(&(7u64, 3u64, true, true)).unwrap());
-    let gap = row(Family::Chain, GAP, borsh::to_vec(&(200u64, 90_000u64)).unwrap());
-    let cursor = row(Family::Chain, CURSOR, vec![4; 32]);
-    let records = Records::read([past.clone(), gap, cursor]).unwrap();
-    assert_eq!(records.gaps.open(), Some(Gap { from: 200, to: 90_000, state: GapState::Open }));
-    assert_eq!(records.past, Some(Past { promise: 7, swept_from: 3, moved: true }));
-    assert_eq!(records.cursor(), Some(BlockId::from_bytes([4; 32])));
-
-    let records = Records::read([past]).unwrap();
-    assert!(records.gaps.contains(0) && records.gaps.open().is_some_and(|gap| gap.to == u64::MAX));
-}
-
-#[test]
 fn a_gap_that_version_5_closed_reads_as_closed_by_an_admin_command() {
     let gaps = borsh::to_vec(&vec![(10u64, 20u64, true), (30, 40, false)]).unwrap();
     let records = Records::read([(Family::Chain, GAP.to_vec(), [vec![5], gaps].concat())]).unwrap();

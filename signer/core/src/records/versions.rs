@@ -2,16 +2,14 @@
 //! change.
 
 use borsh::BorshDeserialize;
-use igra_group::{GroupId, Sompi};
-use igra_tx::{
-    EventKey, Outpoint, Partial, Proposal, ProposalId, ProposalKind, Script, TransactionId, payload::Link,
-};
+use igra_group::GroupId;
+use igra_tx::{Outpoint, Partial, Proposal, ProposalId, Script, TransactionId};
 
 use super::{
     audit::{AuditEntry, AuditFact, AuditLog, PeerLog, Refusals},
     chain::{ChainRecord, Cursor, ParentRecord},
     event::{Closed, EventRecord, Objection, RefusedEvent, Tombstone},
-    gaps::{Gap, GapHold, GapList, GapState, KeyDate, LostHistory, Statement},
+    gaps::{GapHold, GapList, KeyDate, LostHistory, Statement},
     policy::{PreviousPolicy, SourceNames, VolumeEntry},
     promise::{ApprovalRecord, CertificateRecord, Equivocation, OutboxRecord},
     readiness::{
@@ -19,8 +17,8 @@ use super::{
     },
 };
 use crate::values::{
-    BlockId, DenialCode, EMPTY_SINCE_8, EMPTY_SINCE_9, EMPTY_SINCE_11, EMPTY_SINCE_12, Halt, Intervention,
-    Ruling, UnixSeconds,
+    DenialCode, EMPTY_SINCE_8, EMPTY_SINCE_9, EMPTY_SINCE_11, EMPTY_SINCE_12, Halt, Intervention, Ruling,
+    UnixSeconds,
 };
 
 /// A value that some version of this program recorded.
@@ -40,7 +38,7 @@ unchanged! {
     (UnixSeconds, UnixSeconds),
     ProposalId, Partial, Proposal, Outpoint, GapHold, LostHistory, SourceNames, KeyDate, ApprovalRecord,
     CertificateRecord, OutboxRecord, Statement, ParentRecord, VolumeEntry, Objection, Script, RefusedEvent,
-    AuditLog, Refusals, PeerLog, SignedPolicyRecord, Ruling, Prohibitions, String
+    AuditLog, Refusals, PeerLog, SignedPolicyRecord, Ruling, Prohibitions, String, ChainRecord, Past, GapList, Cursor
 }
 
 /// Up to version 11, the policy had no lanes. It is the record's last field, so the missing bytes are appended.
@@ -73,53 +71,12 @@ impl Recorded for Tombstone {
     }
 }
 
-/// Up to version 3, groups had no predecessor.
-impl Recorded for ChainRecord {
-    fn read_version(version: u8, bytes: &[u8]) -> Option<Self> {
-        let (block, daa_score, spends, pays, link, by_group, is_final, body) = match version {
-            // Version 1 recorded only transactions that spent a UTXO of the group, and not their outputs.
-            1 => {
-                type FieldsV1 = (BlockId, u64, Vec<Outpoint>, Option<(ProposalKind, Vec<EventKey>)>, bool);
-                let (block, daa_score, spends, link, is_final): FieldsV1 = borsh::from_slice(bytes).ok()?;
-                let link = link.map(|(kind, events)| Link { kind, events, tags: Default::default() });
-                (block, daa_score, spends, Vec::new(), link, true, is_final, Vec::new())
-            }
-            2 | 3 => {
-                type FieldsV2 =
-                    (BlockId, u64, Vec<Outpoint>, Vec<(u32, Sompi)>, Option<Link>, bool, bool, Vec<u8>);
-                borsh::from_slice::<FieldsV2>(bytes).ok()?
-            }
-            _ => return borsh::from_slice(bytes).ok(),
-        };
-        let (by_predecessor, unseen) = (false, false);
-        Some(Self { block, daa_score, spends, pays, link, by_group, is_final, body, by_predecessor, unseen })
-    }
-}
-
-/// Up to version 2, `Past` also had a flag for a gap. The gap's range was in another record.
-#[derive(BorshDeserialize)]
-pub(crate) struct PastRecord {
-    pub past: Past,
-    #[borsh(skip)]
-    pub gap: bool,
-}
-
-impl Recorded for PastRecord {
-    fn read_version(version: u8, bytes: &[u8]) -> Option<Self> {
-        if version > 2 {
-            return borsh::from_slice(bytes).ok();
-        }
-        let (promise, swept_from, gap, moved) = borsh::from_slice(bytes).ok()?;
-        Some(Self { past: Past { promise, swept_from, moved }, gap })
-    }
-}
-
 /// Up to version 6, only the interventions recorded that an administrator released the signer from waiting.
 impl Recorded for Succession {
     fn read_version(version: u8, bytes: &[u8]) -> Option<Self> {
         let (from, unseen, known, begun) = match version {
             // The record did not say up to where history is missing.
-            1..=4 => {
+            4 => {
                 let (from, gap, begun): (GroupId, bool, Option<UnixSeconds>) =
                     borsh::from_slice(bytes).ok()?;
                 (from, gap.then_some(u64::MAX), None, begun)
@@ -165,24 +122,5 @@ impl Recorded for Closed {
             note.denial.code = *DenialCode::ALL.get(note.denial.code as usize + 1)?;
         }
         Some(note)
-    }
-}
-
-impl Recorded for GapList {
-    fn read_version(version: u8, bytes: &[u8]) -> Option<Self> {
-        if version > 2 {
-            return borsh::from_slice(bytes).ok();
-        }
-        let (from, to) = borsh::from_slice(bytes).ok()?;
-        Some(Self(vec![Gap { from, to, state: GapState::Open }]))
-    }
-}
-
-impl Recorded for Cursor {
-    fn read_version(version: u8, bytes: &[u8]) -> Option<Self> {
-        if version > 2 {
-            return borsh::from_slice(bytes).ok();
-        }
-        Some(Self { block: borsh::from_slice(bytes).ok()?, daa_score: None })
     }
 }

@@ -45,9 +45,11 @@ impl<R: Rules> Coordinator<R> {
                 (health.is_some_and(|health| !health.node_synced), Trouble::NodeDown),
             ]),
         };
-        said.into_iter()
-            .chain((hello.config != self.setup.config).then_some(Trouble::OtherConfiguration))
-            .min()
+        let seen = first_trouble([
+            (igra_group::is_too_old(&hello.software), Trouble::TooOld),
+            (hello.config != self.setup.config, Trouble::OtherConfiguration),
+        ]);
+        said.into_iter().chain(seen).min()
     }
 
     /// The health of a member. None if it is disconnected or has not reported.

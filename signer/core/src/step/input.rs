@@ -220,8 +220,6 @@ pub enum Input {
         /// The administrator's reason, which is never deleted.
         reason: String,
     },
-    /// The group's UTXOs that are bound to a covenant. This input precedes the [`Input::Wallet`] in which they change.
-    CovenantCoins(Vec<Outpoint>),
     /// Whether memory is short. This signer then consolidates only if a payment needs it, and slows sweeps and moves
     /// down.
     MemoryShort(bool),

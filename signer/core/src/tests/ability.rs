@@ -99,3 +99,15 @@ fn tell(signer: &mut Signer, peer: &mut Signer) {
 fn trouble_of_1(signer: &Signer) -> Option<Trouble> {
     signer.coordinator.view().members[1].trouble
 }
+
+#[test]
+fn a_peer_of_a_release_before_the_last_one_is_reported_as_too_old() {
+    for (software, trouble) in [("0.3.0", Some(Trouble::TooOld)), ("0.4.0", None)] {
+        let mut signer = Signer::new(0, Q2);
+        signer.take(Input::PeerUp(MemberIndex(1)));
+
+        signer.hear(1, &Message::Hello(Hello { software: software.to_owned(), ..signer.hello() }));
+
+        assert_eq!(signer.coordinator.troubles()[1], trouble, "{software}");
+    }
+}

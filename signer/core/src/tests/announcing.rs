@@ -1,18 +1,17 @@
-//! Tests that events share a message under load, and only where every member can read it.
+//! Tests that events share a message under load.
 
 use super::*;
 use crate::{
     Step,
-    messages::{Ability, Announce, MAX_ANNOUNCES, MAX_BODY_BYTES, weight},
+    messages::{Announce, MAX_ANNOUNCES, MAX_BODY_BYTES, weight},
 };
 
-/// A signer at which many events wait. These peers are of this version, and the others of an earlier one.
-fn busy(me: u8, new_peers: &[u8]) -> Signer {
+/// A signer at which many events wait.
+fn busy(me: u8) -> Signer {
     let mut signer = Signer::new(me, Q2);
     for peer in (0..3).filter(|peer| *peer != me) {
         signer.take(Input::PeerUp(MemberIndex(peer)));
     }
-    new_peers.iter().for_each(|peer| drop(signer.hear(*peer, &Message::Ability(Ability { obstacle: 0 }))));
     (100..108).for_each(|id| assert_eq!(told(&signer.take(Input::Event(event(id)))), [[key(&event(id))]]));
     signer
 }
@@ -34,7 +33,7 @@ fn announces(ids: std::ops::Range<u64>) -> Message {
 
 #[test]
 fn events_that_come_while_many_wait_share_the_next_message() {
-    let mut signer = busy(1, &[0, 2]);
+    let mut signer = busy(1);
     assert!((1..=3).all(|id| told(&signer.take(Input::Event(event(id)))).is_empty()));
     assert!(told(&signer.after(39)).is_empty());
 
@@ -44,7 +43,7 @@ fn events_that_come_while_many_wait_share_the_next_message() {
 
 #[test]
 fn a_rare_event_is_announced_at_once_although_many_wait() {
-    let mut signer = busy(1, &[0, 2]);
+    let mut signer = busy(1);
     signer.after(40);
     signer.take(Input::Event(event(1)));
 
@@ -54,7 +53,7 @@ fn a_rare_event_is_announced_at_once_although_many_wait() {
 
 #[test]
 fn a_steady_stream_of_events_shares_messages_although_each_comes_alone() {
-    let mut signer = busy(1, &[0, 2]);
+    let mut signer = busy(1);
     (200..300).for_each(|id| drop(signer.take(Input::Event(event(id)))));
     signer.after(40);
 
@@ -64,32 +63,8 @@ fn a_steady_stream_of_events_shares_messages_although_each_comes_alone() {
 }
 
 #[test]
-fn each_event_has_a_message_of_its_own_while_a_member_of_an_earlier_version_is_up() {
-    let mut signer = busy(1, &[0]);
-    assert_eq!(signer.take(Input::Event(event(1))).sent_kinds(), [MessageKind::Announce]);
-
-    signer.hear(2, &Message::Ability(Ability { obstacle: 0 }));
-
-    assert_eq!(signer.take(Input::Event(event(2))).sent_kinds(), []);
-}
-
-#[test]
-fn a_member_that_went_back_to_an_earlier_version_gets_each_event_alone_also_through_a_third_one() {
-    for is_connected in [true, false] {
-        let mut signer = busy(1, &[0, 2]);
-        let hello = signer.envelope_in(2, 2, &Message::Hello(signer.hello()));
-        signer.take(Input::Received(hello));
-        if !is_connected {
-            signer.take(Input::PeerDown(MemberIndex(2)));
-        }
-
-        assert_eq!(told(&signer.take(Input::Event(event(1)))), [[key(&event(1))]]);
-    }
-}
-
-#[test]
-fn events_share_a_message_while_a_member_of_this_version_is_down() {
-    let mut signer = busy(1, &[0, 2]);
+fn events_share_a_message_while_a_member_is_down() {
+    let mut signer = busy(1);
     signer.take(Input::PeerDown(MemberIndex(2)));
 
     assert!(told(&signer.take(Input::Event(event(1)))).is_empty());
@@ -97,7 +72,7 @@ fn events_share_a_message_while_a_member_of_this_version_is_down() {
 
 #[test]
 fn a_proposal_follows_the_announcement_of_its_events() {
-    let mut signer = busy(0, &[1, 2]);
+    let mut signer = busy(0);
     let step =
         (1..100).map(|id| signer.take(Input::Event(event(id)))).find(|step| !step.proposals().is_empty());
 
@@ -107,7 +82,7 @@ fn a_proposal_follows_the_announcement_of_its_events() {
 #[test]
 fn every_event_is_announced_once_in_messages_that_are_not_too_large() {
     for length in [10, 20_000] {
-        let mut signer = busy(1, &[0, 2]);
+        let mut signer = busy(1);
         let mut events: Vec<VerifiedEvent> = (200..300).map(event).collect();
         events.iter_mut().for_each(|event| event.evidence.bytes.resize(length, 0));
         let mut steps: Vec<Step> =

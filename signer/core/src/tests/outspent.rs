@@ -55,17 +55,13 @@ fn the_change_of_the_winner_is_an_anchor_also_after_a_restart_and_another_utxo_i
 }
 
 #[test]
-fn a_proposer_uses_the_change_unless_a_needed_member_has_version_0_1() {
-    for (software, proposes) in [("0.2.0", true), ("0.1.0", false)] {
-        let (mut signer, _, change) = outspent();
-        signer.hear(0, &Message::Hello(Hello { software: software.to_owned(), ..signer.hello() }));
-        signer.wallet_at(110, vec![change.clone(), coin(&signer.group, 20, 20)]);
+fn a_proposer_uses_the_change() {
+    let (mut signer, _, change) = outspent();
+    signer.wallet_at(110, vec![change.clone(), coin(&signer.group, 20, 20)]);
 
-        let proposed = enter_view(&mut signer, 1);
+    let proposed = enter_view(&mut signer, 1);
 
-        let inputs = Vec::from_iter(proposed.into_iter().flat_map(|proposal| proposal.inputs));
-        assert_eq!(inputs, Vec::from_iter(proposes.then_some(change)), "{software}");
-    }
+    assert_eq!(Vec::from_iter(proposed.into_iter().flat_map(|proposal| proposal.inputs)), [change]);
 }
 
 #[test]

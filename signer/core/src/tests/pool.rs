@@ -131,34 +131,13 @@ fn the_utxo_of_a_batch_is_reserved_against_a_payment_that_leaves_some_of_its_eve
 }
 
 #[test]
-fn beside_a_member_of_version_0_1_the_pool_stays_as_small_as_that_member_allows() {
+fn the_first_payment_splits_its_change_into_sixteen_parts_also_while_a_member_is_down() {
     let mut trio = funded(&policy(), &[DEPOSIT]);
     trio.kill(2);
-    for member in &mut trio.members[..2] {
-        member.hear(2, &Message::Hello(Hello { software: "0.1.0".to_owned(), ..member.hello() }));
-    }
 
-    let asked = pay(&mut trio, 10, 70);
+    pay(&mut trio, 1, 1);
 
-    assert!((33..=MAX_INPUTS).contains(&trio.coins.len()), "{}", trio.coins.len());
-    assert!(longest_wait_ms(&mut trio, &asked[600..]) <= 1_000);
-}
-
-#[test]
-fn change_has_four_parts_at_most_until_all_members_run_version_0_3() {
-    for (software, parts) in
-        [("0.1.0", 4), ("0.2.0", 4), ("0.0.0-was-0.2.0", 4), ("0.3.0", 16), ("1.0.2", 16)]
-    {
-        let mut trio = funded(&policy(), &[DEPOSIT]);
-        trio.kill(2);
-        for member in &mut trio.members[..2] {
-            member.hear(2, &Message::Hello(Hello { software: software.to_owned(), ..member.hello() }));
-        }
-
-        pay(&mut trio, 1, 1);
-
-        assert_eq!(trio.coins.len(), parts, "{software}");
-    }
+    assert_eq!(trio.coins.len(), 16);
 }
 
 #[test]

@@ -8,7 +8,7 @@ use super::{
     *,
 };
 use crate::{
-    EndedEvent, InterventionKind, Missing, StoreWarnings, Trouble,
+    EndedEvent, InterventionKind, Missing, StoreWarnings,
     messages::{Ability, AskStops, Hello, NamedStop, StopsMessage},
 };
 
@@ -41,9 +41,10 @@ fn a_confirmation_does_not_replace_the_sweep() {
 fn enough_peers_must_have_kept_their_databases_that_an_honest_one_has_each_cancel_veto_and_freeze() {
     for (members, quorum, needed) in [(3, 2, 2), (3, 3, 2), (4, 3, 3), (5, 3, 3), (5, 4, 4)] {
         let mut signer = lost(members, quorum);
+        signer.take(Input::Drawn([7; 32]));
 
         let enough = (1..members).find(|peer| {
-            reports(&mut signer, *peer, None);
+            lists(&mut signer, *peer, Vec::new());
             !waits(&signer)
         });
 
@@ -52,41 +53,13 @@ fn enough_peers_must_have_kept_their_databases_that_an_honest_one_has_each_cance
 }
 
 #[test]
-fn a_peer_that_may_have_lost_its_database_too_does_not_count() {
-    use Trouble::*;
-    for trouble in [Starting, NodeDown, Quarantined, Halted, AwaitsPolicy, LacksHistory, Other] {
-        let mut signer = lost(3, 2);
-
-        reports(&mut signer, 1, None);
-        reports(&mut signer, 2, Some(trouble));
-
-        assert!(waits(&signer), "{trouble:?}");
-    }
-}
-
-#[test]
-fn a_hello_alone_counts_only_from_the_first_releases() {
-    for (software, tag, counts) in
-        [("0.1.0", None, true), ("0.1.0", Some([1; 32]), false), ("0.2.0", None, false)]
-    {
-        let mut signer = lost(3, 3);
-        reports(&mut signer, 2, None);
-        let mut hello = signer.hello();
-        (hello.software, hello.tag) = (software.to_owned(), tag);
-
-        signer.take(Input::PeerUp(MemberIndex(1)));
-        signer.hear(1, &Message::Hello(hello));
-
-        assert_eq!(waits(&signer), !counts, "{software} {tag:?}");
-    }
-}
-
-#[test]
 fn the_wait_and_its_end_outlast_a_restart_while_the_peers_are_down() {
     let mut signer = lost(3, 2);
     signer.restart();
     assert!(waits(&signer));
-    [1, 2].into_iter().for_each(|peer| reports(&mut signer, peer, None));
+    signer.take(Input::Chain(tip_at(100)));
+    signer.take(Input::Drawn([7; 32]));
+    [1, 2].into_iter().for_each(|peer| lists(&mut signer, peer, Vec::new()));
     signer.take(Input::Chain(tip_at(101)));
 
     signer.restart_alone(StoreWarnings::default());
@@ -209,13 +182,6 @@ fn lists(signer: &mut Signer, peer: u8, stops: Vec<NamedStop>) {
         let asked = signer.coordinator.facts().stops_request_for(MemberIndex(peer));
         signer.hear(peer, &Message::Stops(StopsMessage { asked, stops }));
     }
-}
-
-/// A peer of version 0.3 says whether it would sign.
-fn reports(signer: &mut Signer, peer: u8, trouble: Option<Trouble>) {
-    signer.take(Input::PeerUp(MemberIndex(peer)));
-    signer.hear(peer, &Message::Hello(Hello { software: "0.3.0".to_owned(), ..signer.hello() }));
-    signer.hear(peer, &Message::Ability(Ability::of(trouble)));
 }
 
 fn waits(signer: &Signer) -> bool {

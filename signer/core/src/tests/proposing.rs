@@ -214,26 +214,6 @@ fn a_proposer_avoids_coins_of_the_wallet_that_are_spent_or_held_or_that_many_ref
 }
 
 #[test]
-fn a_coin_with_a_covenant_is_avoided_while_a_member_runs_version_0_1() {
-    for (software, is_up, is_avoided) in
-        [("0.1.0", true, true), ("0.1.0", false, true), ("0.2.0", true, false)]
-    {
-        let mut signer = Signer::new(0, Q2);
-        let bound = coin(&signer.group, 1, 10);
-        signer.take(Input::CovenantCoins(vec![bound.outpoint]));
-        signer.wallet(vec![bound.clone()]);
-        let hello = Hello { software: software.to_owned(), ..signer.hello() };
-        signer.hear(1, &Message::Hello(hello));
-        signer.take(if is_up { Input::PeerUp(MemberIndex(1)) } else { Input::PeerDown(MemberIndex(1)) });
-        signer.take(Input::PeerUp(MemberIndex(2)));
-
-        let avoided = signer.coordinator.facts().coins_to_avoid(&BTreeSet::new(), |_| true);
-
-        assert_eq!(avoided.contains(&bound.outpoint), is_avoided, "{software}, up: {is_up}");
-    }
-}
-
-#[test]
 fn a_proposal_that_overtakes_the_verifier_is_checked_as_soon_as_the_event_is_known() {
     let mut signer = Signer::new(1, Q2);
     let proposal = proposal_from(&signer, &event(1), 10);

@@ -18,6 +18,8 @@ pub enum Trouble {
     Quarantined,
     /// The member is waiting for the funds of the group's predecessor.
     AwaitsPredecessor,
+    /// The member's release is too old to work in one group with this member's.
+    TooOld,
     /// The member has a different group configuration, so its approvals do not count together with this member's.
     OtherConfiguration,
     /// The member's Kaspa node is down, stalled or not synced.

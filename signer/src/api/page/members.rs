@@ -20,6 +20,7 @@ pub(super) fn describe(trouble: Trouble) -> (&'static str, &'static str) {
         Trouble::AwaitsPredecessor => {
             ("Waiting for funds", "is waiting for the funds of the group's predecessor")
         }
+        Trouble::TooOld => ("Too old", "runs a release that is too old for this group"),
         Trouble::OtherConfiguration => ("Configuration differs", "has a different group configuration"),
         Trouble::NodeDown => ("Waiting for Kaspa node", "has no synced Kaspa node"),
         Trouble::DiskNearlyFull => ("Disk nearly full", "has a disk that is nearly full"),

@@ -24,8 +24,6 @@ pub struct Edge {
     pub was_down: bool,
     /// Whether it ever removed a block, or began anew.
     pub took_back: bool,
-    /// The coins with a covenant, as last reported.
-    pub covenants: Vec<Outpoint>,
 }
 
 impl Edge {
@@ -56,7 +54,7 @@ impl Edge {
     }
 
     fn of(chain: Chain, inputs: mpsc::Receiver<Input>, cursor: Option<BlockId>) -> Self {
-        Self { chain, inputs, cursor, told: vec![], was_down: false, took_back: false, covenants: vec![] }
+        Self { chain, inputs, cursor, told: vec![], was_down: false, took_back: false }
     }
 
     /// Takes inputs until one fits.
@@ -76,9 +74,6 @@ impl Edge {
                 self.cursor = Some(update.cursor);
                 self.took_back |= update.restarted || !update.removed.is_empty();
                 self.told.extend(update.added.iter().flat_map(|block| block.transactions.clone()));
-            }
-            if let Input::CovenantCoins(coins) = &input {
-                self.covenants.clone_from(coins);
             }
             self.was_down |= matches!(input, Input::NodeDown);
             if fits(&input) {

@@ -68,7 +68,6 @@ async fn every_kind_of_deposit_is_in_the_wallet_and_can_be_spent() {
 
     let shown: BTreeMap<_, _> = wallet.coins.iter().map(|coin| (coin.outpoint, coin.amount)).collect();
     assert_eq!(shown, deposits(&edge));
-    assert_eq!(edge.covenants.len(), 2);
     for coin in wallet.coins.iter().filter(|coin| coin.amount >= owners.group.dust()) {
         let payment = owners.pay(&WalletUpdate { coins: vec![coin.clone()], ..wallet.clone() });
         assert_eq!(edge.chain.submitter().submit(&signed(&payment)).await, SubmitOutcome::InMempool);

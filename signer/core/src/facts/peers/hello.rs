@@ -34,10 +34,7 @@ impl<R: Rules> Facts<'_, R> {
         let Some(seen) = hello.seen.get(place) else { return false };
         let own = self.out.last_sent();
         let since = |heard: &Heard| heard.epoch == own.epoch && heard.sequence <= own.sequence;
-        // A member of version 1 does not report the epochs that it has seen.
-        let fresh =
-            hello.standing == Standing::default() || hello.standing.heard.get(place).is_some_and(since);
-        fresh && *seen <= self.signing_records.last
+        hello.standing.heard.get(place).is_some_and(since) && *seen <= self.signing_records.last
     }
 
     pub(crate) fn promise_seen(&self, member: MemberIndex) -> u64 {

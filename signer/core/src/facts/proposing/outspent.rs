@@ -13,14 +13,14 @@ const MAX_DESCENDANTS: usize = 256;
 
 impl<R: Rules> Facts<'_, R> {
     /// The members that can approve nothing for the request now: other transactions spent all inputs of a proposal that
-    /// they approved, and no winner's change is spendable. Members of version 0.1 never accept change as an anchor.
+    /// they approved, and no winner's change is spendable.
     pub(crate) fn bound_to_spent_coins(&self, event: &EventKey) -> BTreeSet<MemberIndex> {
         let mut bound = BTreeSet::new();
         for tracked in self.approved_for(event) {
             let Some(lost) = tracked.body().filter(|body| self.has_lost_inputs(body)) else { continue };
-            let has_anchor = self.winners_change(lost).next().is_some();
-            let approvers = tracked.approvers().into_iter();
-            bound.extend(approvers.filter(|member| !has_anchor || self.peers.is_version_0_1(member)));
+            if self.winners_change(lost).next().is_none() {
+                bound.extend(tracked.approvers());
+            }
         }
         bound
     }

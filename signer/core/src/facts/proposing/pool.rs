@@ -4,7 +4,7 @@
 //! transaction for each UTXO in a cycle, so payments split their change while the pool is too small, and spend an extra
 //! UTXO while it is too large.
 
-use igra_tx::{MAX_CHANGE, MAX_INPUTS, MAX_POOL, NARROW_CHANGE};
+use igra_tx::{MAX_CHANGE, MAX_INPUTS, MAX_POOL};
 
 use crate::{facts::Facts, parts::policy::spending::DAA_PER_SECOND, prelude::*};
 
@@ -15,8 +15,6 @@ const PACED_TRANSACTIONS: usize = 100;
 /// UTXOs in the target for each transaction of a cycle. Splitting ends at half of the target, and pacing begins when half of
 /// the pool is in use, so four would leave no margin.
 const HEADROOM: usize = 5;
-/// Members of version 0.1 refuse to split change once the wallet has this many UTXOs of the size of the new outputs.
-const MAX_POOL_0_1: usize = 64;
 
 impl<R: Rules> Facts<'_, R> {
     /// The payments of the last cycle, and those that wait only for a transaction or for change.
@@ -25,9 +23,7 @@ impl<R: Rules> Facts<'_, R> {
     }
 
     pub(crate) fn grow_pool(&self, draft: Proposal) -> Proposal {
-        let is_upgraded = self.peers.with_version_0_3() + 1 == self.setup.members();
-        let most = if is_upgraded { MAX_CHANGE } else { NARROW_CHANGE };
-        self.chain.divide_change(&self.setup.group, draft, &self.policy.fee, self.pool_target(), most)
+        self.chain.divide_change(&self.setup.group, draft, &self.policy.fee, self.pool_target(), MAX_CHANGE)
     }
 
     /// Adds an input to a new payment if the pool is too large. It leaves as many UTXOs as one transaction can spend.
@@ -72,8 +68,7 @@ impl<R: Rules> Facts<'_, R> {
         if needed <= SMALLEST_POOL {
             return SMALLEST_POOL.min(unconsolidated);
         }
-        // Version 0.1 also consolidates whatever the demand is.
-        needed.min(if self.peers.has_version_0_1() { MAX_POOL_0_1.min(unconsolidated) } else { MAX_POOL })
+        needed.min(MAX_POOL)
     }
 
     /// The group's transactions whose change is not spendable yet.

@@ -55,20 +55,7 @@ impl<R: Rules> Facts<'_, R> {
         let refused = self.proposals.refused_coins.keys().copied();
         let refused = refused.filter(|o| shown.contains_key(o) && self.is_widely_refused(o));
         let held = self.unspent_inputs().into_iter().filter(|o| shown.contains_key(o) && held(o));
-        self.chain
-            .leaving
-            .iter()
-            .chain(self.hidden_from_older_members())
-            .copied()
-            .chain(refused)
-            .chain(held)
-            .collect()
-    }
-
-    /// UTXOs that members of version 0.1 do not see. Their refusal would come too late, because the proposer's own
-    /// approval already anchors the request to such a UTXO.
-    fn hidden_from_older_members(&self) -> &[Outpoint] {
-        if self.peers.has_version_0_1() { self.chain.covenant_coins.as_slice() } else { &[] }
+        self.chain.leaving.iter().copied().chain(refused).chain(held).collect()
     }
 
     fn is_widely_refused(&self, outpoint: &Outpoint) -> bool {

@@ -56,10 +56,10 @@ impl<R: Rules> Facts<'_, R> {
         (self.setup.max_down() + self.setup.max_faulty() + 1).min(self.setup.members() - 1).max(1)
     }
 
-    /// Whether a peer kept its database, and this member has all its cancels, vetoes and freezes (listed since 0.4).
+    /// Whether a peer kept its database, and this member has all its cancels, vetoes and freezes.
     fn has_stops_of(&self, peer: MemberIndex) -> bool {
-        if self.peers.is_before_0_4(&peer) || !R::holds(Rule::StopsShared) {
-            return self.peers.shows_kept_store(peer);
+        if !R::holds(Rule::StopsShared) {
+            return self.peers.ability(peer).is_some_and(|ability| ability.trouble().is_none());
         }
         self.peers.known.get(&peer).zip(self.readiness.own_tag()).is_some_and(|(peer, tag)| {
             peer.stops.next_question(tag).is_none() && !peer.stops.unadopted().any(|it| self.lacks_stop(it))
@@ -68,7 +68,7 @@ impl<R: Rules> Facts<'_, R> {
 
     /// The request for the next page of a peer's cancels, vetoes and freezes, while this member may have lost its own.
     pub(crate) fn stops_request_for(&self, peer: MemberIndex) -> Option<AskStops> {
-        let asks = self.readiness.prohibitions != Prohibitions::Kept && !self.peers.is_before_0_4(&peer);
+        let asks = self.readiness.prohibitions != Prohibitions::Kept;
         let tag = self.readiness.own_tag().filter(|_| asks && R::holds(Rule::StopsShared))?;
         self.peers.known.get(&peer)?.stops.next_question(tag)
     }

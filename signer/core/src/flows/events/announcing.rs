@@ -13,7 +13,7 @@ impl<R: Rules> Coordinator<R> {
     pub(crate) fn announce_new(&mut self, event: EventKey) {
         self.events
             .announce_later(event, self.events.announced_at.plus(COLLECT_FOR).max(self.setup.now.monotonic));
-        let is_busy = self.events.waiting.len() > SHARE_ABOVE && self.peers.all_read_announces();
+        let is_busy = self.events.waiting.len() > SHARE_ABOVE;
         if !is_busy || self.events.unannounced.len() == MAX_ANNOUNCES {
             self.announce_rest();
         }

@@ -128,8 +128,7 @@ impl<R: Rules> Coordinator<R> {
         if !self.facts().has_quorum_in_reach(event, ProposalKind::Pay) {
             let is_outspent = !self.facts().bound_to_spent_coins(event).is_empty();
             // The request gets the change of the transaction that spent its inputs, before newer requests spend it.
-            let awaits_change = is_outspent && !self.peers.has_version_0_1();
-            self.turns.set_awaits_change(*event, awaits_change.then(|| self.facts().batch_ready_at(event)));
+            self.turns.set_awaits_change(*event, is_outspent.then(|| self.facts().batch_ready_at(event)));
             let why = is_outspent.then_some(
                 "another transaction spent the UTXOs of a payment that members had approved: the payment continues when \
                  that transaction's change is spendable, or at the latest when it is final",

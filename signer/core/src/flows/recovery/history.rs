@@ -72,7 +72,7 @@ impl<R: Rules> Coordinator<R> {
                 break;
             }
         }
-        let message = match payments.is_empty() || self.peers.is_before_0_4(&from) {
+        let message = match payments.is_empty() {
             true => Message::History(page),
             false => Message::PaidHistory(PaidHistory { page, payments }),
         };

@@ -124,10 +124,6 @@ impl Chain {
         leaving.checked_sub(change).unwrap_or(Sompi::ZERO)
     }
 
-    pub(crate) fn set_covenant_coins(&mut self, coins: Vec<Outpoint>) {
-        self.covenant_coins = coins;
-    }
-
     pub(crate) fn set_in_flight(&mut self, sum: Option<Sompi>) {
         self.in_flight = sum;
     }

@@ -1,4 +1,4 @@
-//! Exchanges health reports. They feed the status, and show a member in quarantine which peers kept their databases.
+//! Exchanges health reports. They feed the status.
 
 use crate::prelude::*;
 
@@ -21,7 +21,7 @@ pub(crate) struct PeerHealth {
     pub health: Option<Health>,
     /// By how much the DAA score of the peer's Kaspa node was ahead of this member's node at that report.
     pub node_ahead: i64,
-    /// The peer's newest report on whether it would sign. Earlier versions do not send one.
+    /// The peer's newest report on whether it would sign.
     pub ability: Option<(Heard, Ability)>,
 }
 

@@ -73,38 +73,14 @@ impl Peers {
         self.known.keys().copied().filter(|member| self.is_up(member)).collect()
     }
 
-    /// A member's report on whether it would sign. One from before its last start is ignored: its version may differ.
+    /// A member's report on whether it would sign. One from before its last start is ignored.
     pub(crate) fn ability(&self, member: MemberIndex) -> Option<Ability> {
         let (at, ability) = self.known.get(&member)?.reported.ability?;
         (at.epoch >= self.duplicates.epoch(member)).then_some(ability)
     }
 
-    /// Whether every member that is connected or has sent a message understands [`Message::Announces`]. Only releases
-    /// with that message send an [`Ability`].
-    pub(crate) fn all_read_announces(&self) -> bool {
-        let is_unheard = |peer: &Peer| !peer.up && peer.newest.is_none();
-        self.known.iter().all(|(member, peer)| is_unheard(peer) || self.ability(*member).is_some())
-    }
-
-    /// How many peers reported version 0.3 or later in their last hello.
-    pub(crate) fn with_version_0_3(&self) -> usize {
-        self.hellos().filter(|hello| !hello.is_version_0_1() && !hello.is_version("0.2.")).count()
-    }
-
     fn hellos(&self) -> impl Iterator<Item = &Hello> {
         self.known.values().filter_map(|peer| peer.hello.as_ref())
-    }
-
-    pub(crate) fn has_version_0_1(&self) -> bool {
-        self.hellos().any(Hello::is_version_0_1)
-    }
-
-    pub(crate) fn is_version_0_1(&self, member: &MemberIndex) -> bool {
-        self.known.get(member).and_then(|peer| peer.hello.as_ref()).is_some_and(Hello::is_version_0_1)
-    }
-
-    pub(crate) fn is_before_0_4(&self, member: &MemberIndex) -> bool {
-        self.known.get(member).and_then(|peer| peer.hello.as_ref()).is_some_and(Hello::is_before_0_4)
     }
 
     pub(crate) fn has_quarantined(&self) -> bool {
@@ -114,14 +90,6 @@ impl Peers {
     /// Whether a member may have lost records. It says that it is in quarantine, or it has not said hello yet.
     pub(crate) fn may_have_forgotten(&self, member: MemberIndex) -> bool {
         self.known.get(&member).and_then(|peer| peer.hello.as_ref()).is_none_or(|hello| hello.tag.is_some())
-    }
-
-    /// Whether a connected member reports that it would sign, and so has kept its database. A hello without a
-    /// quarantine tag is weaker, because a member that has lost its database has no tag until its node responds. But
-    /// version 0.1 sends nothing else.
-    pub(crate) fn shows_kept_store(&self, member: MemberIndex) -> bool {
-        let by_hello = || self.is_version_0_1(&member) && !self.may_have_forgotten(member);
-        self.is_up(&member) && self.ability(member).map_or_else(by_hello, |said| said.trouble().is_none())
     }
 
     pub(crate) fn set_up(&mut self, member: MemberIndex, up: bool, now: UnixSeconds) {
@@ -134,12 +102,7 @@ impl Peers {
         let (peer, heard) =
             (self.peer(header.member), Heard { epoch: header.epoch, sequence: header.sequence });
         peer.reported.last_heard = Some(now);
-        // A member that was rolled back to an earlier version cannot read these kinds, so they are not kept.
-        let is_late_kind = header.kind == MessageKind::Health || header.kind >= MessageKind::Ability;
-        if !is_late_kind
-            && envelope.len() <= MAX_SHOWN_BYTES
-            && peer.newest.as_ref().is_none_or(|(last, _)| *last < heard)
-        {
+        if envelope.len() <= MAX_SHOWN_BYTES && peer.newest.as_ref().is_none_or(|(last, _)| *last < heard) {
             peer.newest = Some((heard, envelope.to_vec()));
         }
     }
@@ -179,7 +142,7 @@ impl Peers {
 
     /// Whether a member may be told that the approval of a proposal is withheld. True once per catch-up.
     pub(crate) fn show_withheld_once(&mut self, member: MemberIndex, proposal: ProposalId) -> bool {
-        !self.is_before_0_4(&member) && self.peer(member).shown_withheld.insert(proposal)
+        self.peer(member).shown_withheld.insert(proposal)
     }
 
     pub(crate) fn may_answer(&self, member: MemberIndex, now: Millis) -> Result<(), Ignored> {
