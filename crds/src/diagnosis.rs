@@ -3,7 +3,7 @@
 
 use std::fmt;
 
-use igra_config::health::{ALARM, FROZEN, GOSSIP, OWNERS, QUARANTINE};
+use igra_config::health::{ALARM, FROZEN, GOSSIP, OWNERS, QUARANTINE, Remedy};
 use kube::ResourceExt;
 use serde::Serialize;
 
@@ -11,10 +11,6 @@ use crate::{SignerGroup, convert::group_of};
 
 /// The start of the message for a member without a pod.
 pub const NO_POD: &str = "no pod";
-/// The reason with which `igra recover` halts the members until it has finished.
-pub const RECOVERY_HALT: &str = "repeat the cancels and stops since the backup, and run igra recover again";
-/// Words of the halts that a command ends by itself. A forged one leads only to a step that changes nothing.
-const COMMANDS_HALTS: [&str; 3] = [RECOVERY_HALT, "igra move", "console: apply "];
 /// The cause for members whose quarantines differ in their reasons or their progress.
 const QUARANTINED: &str = "quarantined, because their databases may have lost signing records";
 /// Where a member's own advice begins, by check. A member knows nothing of the others, so the next step replaces it.
@@ -33,6 +29,7 @@ pub struct Finding {
     /// False for a warning.
     pub fails: bool,
     pub message: String,
+    pub remedy: Option<Remedy>,
 }
 
 /// One thing that is wrong, with all members that have it.
@@ -98,8 +95,19 @@ pub fn next_step(group: &SignerGroup, findings: &[Finding], cluster: &str) -> Op
     // Other members may still have what one has lost, so only a quorum without databases needs a recovery.
     let quorum = group_of(spec).map_or(0, |group| usize::from(group.quorum().get()));
     let is_quorum = |fits: fn(&Finding) -> bool| findings.iter().filter(|it| fits(it)).count() >= quorum;
-    if is_quorum(Finding::waits_for_stops) || find(|it| it.halt_from_pod() == Some(RECOVERY_HALT)).is_some() {
+    let has_lost = |it: &Finding| it.waits_for_stops() || it.remedy == Some(Remedy::Rejoin);
+    if is_quorum(has_lost) || find(|it| it.remedy == Some(Remedy::Recover)).is_some() {
         return Some(recovery(group, &place));
+    }
+    if let Some(Finding { member, .. }) = find(|it| it.remedy == Some(Remedy::Rejoin)) {
+        return step(
+            &format!(
+                "the database of {member} is a copy: if its original will never run again, let it rejoin"
+            ),
+            format!(
+                "kubectl exec {name}-{member}-0 {place} -- igra-signer quarantine rejoin --reason 'the original is gone'"
+            ),
+        );
     }
     if let Some(Finding { member, message, .. }) = down {
         let object = match message.starts_with(NO_POD) {
@@ -113,7 +121,7 @@ pub fn next_step(group: &SignerGroup, findings: &[Finding], cluster: &str) -> Op
     }
     // A confirmation or a resume must not come before a recovery, or before the end of another command's own halt.
     let quarantined = find(|it| it.is(QUARANTINE)).filter(|_| is_quorum(|it| it.is(QUARANTINE)));
-    let of_command = find(|it| it.is(ALARM) && COMMANDS_HALTS.iter().any(|words| it.message.contains(words)));
+    let of_command = find(|it| it.remedy == Some(Remedy::FinishCommand));
     if let Some(finding) = find(Finding::waits_for_stops).or(quarantined).or(of_command) {
         return details(finding);
     }
@@ -149,12 +157,6 @@ impl Finding {
     fn own_advice(&self) -> Option<usize> {
         let (_, start) = OWN_ADVICE.iter().find(|(check, _)| *check == self.check.as_deref())?;
         self.message.find(start)
-    }
-
-    /// The first reason of a halt, if it was given in the member's pod. Anyone with a halt token can write the others.
-    fn halt_from_pod(&self) -> Option<&str> {
-        let (_, reasons) = self.message.split_once("): ").filter(|_| self.is(ALARM))?;
-        reasons.strip_prefix("console: ")?.split("; ").next()
     }
 
     /// The message after the name of its check, and without advice.

@@ -12,14 +12,13 @@ use std::path::PathBuf;
 
 use anyhow::{Context, Result, bail};
 use clap::Args;
-use futures::future::join_all;
 use igra_api::routes;
 use igra_core::{Ruling, Says};
 use igra_crds::convert::group_of;
 use igra_group::Group;
 
 use crate::{
-    connect::{Signer, Target},
+    connect::{Round, Signer, Target},
     keys::{Credentials, KeyFile},
     policy::group_file,
     terminal::{Progress, in_words},
@@ -69,7 +68,9 @@ impl Contact {
 
     /// Sends an approval, veto or freeze to each member, and returns the members that have it. They forward it.
     async fn send(&mut self, ruling: &Ruling, progress: &Progress) -> Result<Vec<String>> {
-        let sent = join_all(self.signers.iter_mut().map(|signer| signer.call(routes::RULE, ruling))).await;
+        let round = Round::needing_majority_of(self.signers.len());
+        let sent =
+            round.ask_each(&mut self.signers, async |signer| signer.call(routes::RULE, ruling).await).await;
         let (mut taken, mut refusals) = (Vec::new(), Vec::new());
         for (Signer { member, .. }, answer) in self.signers.iter().zip(sent) {
             match answer {

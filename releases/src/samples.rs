@@ -2,7 +2,9 @@
 //! written it. A new kind or code gets a new sample.
 
 use ed25519_dalek::{Signer, SigningKey};
-use igra_core::{Evidence, PolicyDigest, RefusalCode, Ruling, Says, SourceName, UnixSeconds, messages::*};
+use igra_core::{
+    Evidence, PolicyDigest, RefusalCode, Ruling, Says, SourceName, Stop, StopKind, UnixSeconds, messages::*,
+};
 use igra_group::{
     ConfigDigest, Depths, Group, Member, MemberIndex, MemberKey, Network, SignatureScheme, Sompi, TransportId,
 };
@@ -164,6 +166,12 @@ fn later_kinds() -> Vec<Message> {
                 ended: Vec::new(),
             },
             vec![(EVENT, Sompi(106), Script::of_wallet(group().wallet()), "desk")],
+        ))),
+        Message::Mark([0xd8; 32]),
+        Message::AskRequestStops(from_fields(ASKED_STOPS)),
+        Message::RequestStops(from_fields((
+            ASKED_STOPS,
+            vec![(EVENT, vec![Stop::of_command(StopKind::Cancel, "anna: twice", UnixSeconds(107))])],
         ))),
     ]
 }

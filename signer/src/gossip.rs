@@ -4,6 +4,9 @@
 //! a peer has no such connection, and nothing depends on it. Incoming messages pass a filter, which looks only
 //! at their size and rate, and arrive as [`Input::Received`]. The core checks who signed them and what they say.
 //! [`Input::PeerUp`] and [`Input::PeerDown`] say which peers can be reached.
+//!
+//! A signature waits nowhere that a stop cannot reach: it goes over streams only, and can be recalled until the peer has
+//! it.
 
 mod addresses;
 mod endpoint;
@@ -26,9 +29,13 @@ use std::{
 };
 
 use igra_config::{Config, HostPort};
-use igra_core::{Input, To};
+use igra_core::{Input, To, messages::claimed};
 use igra_group::{Group, MemberIndex, TransportId};
-use iroh::{Endpoint, EndpointId, address_lookup::memory::MemoryLookup, protocol::Router};
+use iroh::{
+    Endpoint, EndpointId,
+    address_lookup::memory::MemoryLookup,
+    protocol::{IncomingFilterOutcome, Router},
+};
 use iroh_gossip::ALPN as GOSSIP_ALPN;
 use tokio::{
     sync::{mpsc, watch},
@@ -41,7 +48,12 @@ pub use error::GossipError;
 pub use metrics::GossipMetrics;
 pub use probe::{Meeting, meet};
 use {
-    addresses::Addresses, endpoint::Admission, filter::Filter, link::Link, metrics::Dropped, presence::Peers,
+    addresses::Addresses,
+    endpoint::Admission,
+    filter::Filter,
+    link::{Link, Outgoing},
+    metrics::Dropped,
+    presence::Peers,
     topic::Topic,
 };
 
@@ -89,7 +101,9 @@ pub struct Gossip {
 /// Sends messages to peers. Clones share the queues.
 #[derive(Clone)]
 pub struct GossipHandle {
-    links: Arc<BTreeMap<MemberIndex, mpsc::Sender<Arc<[u8]>>>>,
+    links: Arc<BTreeMap<MemberIndex, mpsc::Sender<Outgoing>>>,
+    is_online: watch::Sender<bool>,
+    recalls: watch::Sender<()>,
     topic: mpsc::Sender<Arc<[u8]>>,
     peers: watch::Receiver<Peers>,
     metrics: GossipMetrics,
@@ -115,7 +129,7 @@ impl Settings {
 }
 
 impl Gossip {
-    /// Binds the port and starts to look for the peers. `secret` is the member's transport key.
+    /// Binds the port. Nothing goes in or out before [`GossipHandle::go_online`]. `secret` is the member's transport key.
     pub async fn spawn(
         settings: Settings,
         secret: &[u8; 32],
@@ -135,7 +149,9 @@ impl Gossip {
         let (presence, peers) = presence::spawn(inputs.clone(), &mut tasks);
         let filter = Arc::new(Filter::new(inputs, metrics.clone()));
 
+        let (is_online, online) = watch::channel(false);
         let common = link::Common {
+            is_online: online.clone(),
             me: settings.me,
             endpoint: endpoint.clone(),
             filter: filter.clone(),
@@ -153,13 +169,18 @@ impl Gossip {
 
         let gossip = topic::start(&endpoint);
         let router = Router::builder(endpoint)
+            .incoming_filter(Arc::new(move |_| match *online.borrow() {
+                true => IncomingFilterOutcome::Accept,
+                false => IncomingFilterOutcome::Ignore,
+            }))
             .accept(link::ALPN, link::Accepting { links: accepting })
             .accept(GOSSIP_ALPN, gossip.clone())
             .spawn();
         let (topic, outgoing) = mpsc::channel(QUEUE);
         let follow = Topic { gossip, id: settings.topic, members, filter, presence, peers: peers.clone() };
         tasks.spawn(follow.run(outgoing, settings.drop_gossip));
-        let handle = GossipHandle { links: Arc::new(links), topic, peers, metrics };
+        let recalls = watch::Sender::new(());
+        let handle = GossipHandle { links: Arc::new(links), is_online, recalls, topic, peers, metrics };
         Ok(Self { handle, router, tasks })
     }
 
@@ -193,22 +214,37 @@ impl GossipHandle {
             tracing::error!(size_bytes = envelope.len(), "a message of our own is too large to send");
             return self.metrics.dropped(Dropped::Oversized);
         }
-        let envelope: Arc<[u8]> = envelope.into();
+        if !*self.is_online.borrow() {
+            return;
+        }
+        let has_signatures = claimed(&envelope).is_some_and(|(_, kind)| kind.carries_signatures());
+        let message =
+            Outgoing { envelope: envelope.into(), recall: has_signatures.then(|| self.recalls.subscribe()) };
         match to {
             To::Member(member) => {
-                self.links.get(&member).into_iter().for_each(|link| self.queue(link, &envelope))
+                self.links.get(&member).into_iter().for_each(|link| self.queue(link, message.clone()))
             }
             To::All => {
-                self.links.values().for_each(|link| self.queue(link, &envelope));
-                if self.peers.borrow().connected.len() < self.links.len() {
-                    self.queue(&self.topic, &envelope);
+                self.links.values().for_each(|link| self.queue(link, message.clone()));
+                if !has_signatures && self.peers.borrow().connected.len() < self.links.len() {
+                    self.queue(&self.topic, message.envelope);
                 }
             }
         }
     }
 
-    fn queue(&self, way: &mpsc::Sender<Arc<[u8]>>, envelope: &Arc<[u8]>) {
-        if way.try_send(envelope.clone()).is_err() {
+    /// Drops the approvals, certificates and partial signatures that a peer has not received yet.
+    pub fn recall_signatures(&self) {
+        self.recalls.send_replace(());
+    }
+
+    /// Starts to connect to the peers, and to accept their connections.
+    pub fn go_online(&self) {
+        self.is_online.send_if_modified(|is_online| !std::mem::replace(is_online, true));
+    }
+
+    fn queue<T>(&self, way: &mpsc::Sender<T>, message: T) {
+        if way.try_send(message).is_err() {
             self.metrics.dropped(Dropped::QueueFull);
         }
     }

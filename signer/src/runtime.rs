@@ -70,8 +70,6 @@ pub(crate) struct Signer {
     pub loop_health: LoopHealth,
     /// Each member's `Trouble` as of the last update of `loop_health`.
     pub troubles: Vec<Option<Trouble>>,
-    /// Whether the database still has the warnings for which the signer was quarantined.
-    pub has_store_warnings: bool,
     /// Gives callers the verifier of the newest policy.
     pub rules: tokio::sync::watch::Sender<Rules>,
     /// None for a member without owners.
@@ -313,6 +311,9 @@ impl Signer {
             .postpone_utxos(self.coordinator.may_postpone_wallet_read() && !self.ledger_task.is_overdue());
         self.throttle.show(self.coordinator.backlog(), self.coordinator.awaiting_change());
         self.log_notes(&turn.effects);
+        if !self.coordinator.is_copy() {
+            self.performer.gossip.go_online();
+        }
         self.performer.perform(turn.effects, &mut self.next_inputs);
         turn.answers.into_iter().for_each(|answer| answer());
         Ok(())
@@ -366,16 +367,6 @@ impl Signer {
         self.loop_health.set(view, &self.rules.borrow().file_hash, self.coordinator.high_fee_rate());
         self.metrics.group.show_standing(view);
         self.reserve.show(&self.coordinator, view);
-        if self.has_store_warnings && view.quarantine.is_none() {
-            self.has_store_warnings = false;
-            // If this fails, the next start begins another quarantine, which is safe.
-            if let Err(error) = self.store.forget_signs() {
-                tracing::warn!(
-                    error = in_one_line(&error),
-                    "could not remove the quarantine markers from the database"
-                );
-            }
-        }
     }
 
     pub(crate) fn show(&mut self, arrivals: &Arrivals) {

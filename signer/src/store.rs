@@ -7,6 +7,7 @@ mod ledger;
 mod maintenance;
 mod old_names;
 mod options;
+mod origin;
 mod printed;
 mod reader;
 mod syncs;
@@ -41,16 +42,19 @@ pub struct Store {
     syncs: Arc<Syncs>,
     warnings: StoreWarnings,
     is_behind: bool,
+    replaces_original: bool,
 }
 
 /// A file of this name marks a database directory as a backup, which lacks all later signing records.
 pub const BACKUP_MARKER: &str = "BACKUP";
+/// The content of that file if whoever has restored the backup has also removed the original.
+const REPLACES: &[u8] = b"replaces\n";
 
 impl Store {
     /// Opens the database in this directory, or creates one there. Blocks until RocksDB has replayed its log.
     ///
     /// Refuses, without changing it, a database of another group, member or network, or with other [`Terms`] or a newer
-    /// schema. A database from another data volume is opened with a [warning](Self::warnings). One that has lost synced
+    /// schema. A copy, or a database from another data volume, is opened with a [warning](Self::warnings). One that has lost synced
     /// writes is opened too, and [is behind](Self::is_behind).
     pub fn open(dir: &Path, expected: &Identity) -> Result<Self, StoreError> {
         fs::create_dir_all(dir).map_err(|source| StoreError::Folder { dir: dir.to_owned(), source })?;
@@ -69,9 +73,16 @@ impl Store {
         }
         let backup = dir.join(BACKUP_MARKER).exists();
         let syncs = Arc::new(Syncs::open(&db, dir, noted, backup)?);
-        let (warnings, is_behind) =
-            (StoreWarnings { backup, other_volume }, dir.join(BEHIND_MARKER).exists());
-        Ok(Self { db: Arc::new(db), dir: dir.into(), identity: expected.clone(), syncs, warnings, is_behind })
+        let other_volume = other_volume || (!backup && origin::is_copy(&db, dir)?);
+        Ok(Self {
+            db: Arc::new(db),
+            dir: dir.into(),
+            identity: expected.clone(),
+            syncs,
+            warnings: StoreWarnings { backup, other_volume },
+            is_behind: dir.join(BEHIND_MARKER).exists(),
+            replaces_original: fs::read(dir.join(BACKUP_MARKER)).is_ok_and(|content| content == REPLACES),
+        })
     }
 
     /// The indications that the database may be an older copy, and so may lack signing records.
@@ -85,9 +96,16 @@ impl Store {
         self.is_behind
     }
 
-    /// Clears the warnings when the quarantine is over: the database no longer counts as a backup or as behind, and
-    /// belongs to this data volume.
+    /// Whether the database is a backup that was restored in place of its original.
+    pub(crate) fn replaces_original(&self) -> bool {
+        self.replaces_original
+    }
+
+    /// Clears the warnings once their quarantine is on disk, so that each warning at a later start is a new loss. The
+    /// database no longer counts as a backup or as behind, and belongs to this data volume and these files.
     pub fn forget_signs(&self) -> Result<(), StoreError> {
+        identity::save(&self.db, &self.identity)?;
+        origin::claim(&self.db, &self.dir)?;
         for marker in [BACKUP_MARKER, BEHIND_MARKER].map(|name| self.dir.join(name)) {
             match fs::remove_file(&marker) {
                 Err(source) if source.kind() != io::ErrorKind::NotFound => {
@@ -96,7 +114,7 @@ impl Store {
                 Ok(()) | Err(_) => {}
             }
         }
-        identity::save(&self.db, &self.identity)
+        Ok(())
     }
 
     /// Writes all rows atomically. If any row is a signing record, all are synced to the disk when this returns.

@@ -1,12 +1,8 @@
 //! Finds the vetoes and freezes, and the members that have each. It believes only messages that members have signed.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    time::Duration,
-};
+use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::{Context, Result};
-use futures::future::join_all;
 use igra_api::{RulingReceipt, Stops, routes};
 use igra_core::{
     Ruling, StopView, UnixSeconds,
@@ -14,13 +10,9 @@ use igra_core::{
 };
 use igra_group::{Digest, Group};
 use serde::Serialize;
-use tokio::time::timeout;
 
 use super::Contact;
-use crate::connect::{Signer, binding::stop_binds};
-
-/// One member that hangs must not keep a guardian waiting.
-const PATIENCE: Duration = Duration::from_secs(3);
+use crate::connect::{Signer, ask_each, binding::stop_binds};
 
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -41,12 +33,8 @@ impl Contact {
     ///
     /// A guardian who has just signed the stop `own` needs no token.
     pub async fn stops(&mut self, since: UnixSeconds, own: Option<&Ruling>) -> Result<Vec<GuardianStop>> {
-        let asked = self.signers.iter_mut().map(async |signer| {
-            let answer = timeout(PATIENCE, shown_by(signer, own)).await;
-            answer.with_context(|| format!("{} does not respond", signer.member))?
-        });
-        let (shown, mut errors): (Vec<_>, Vec<_>) =
-            join_all(asked).await.into_iter().partition(Result::is_ok);
+        let answers = ask_each(&mut self.signers, async |signer| shown_by(signer, own).await).await;
+        let (shown, mut errors): (Vec<_>, Vec<_>) = answers.into_iter().partition(Result::is_ok);
         if shown.is_empty() {
             errors.pop().context("the group has no members in this cluster")??;
         }

@@ -1,25 +1,18 @@
 //! Finds the payment that an approver or a guardian names, without waiting for a member that hangs.
 
-use std::{collections::BTreeSet, slice, time::Duration};
+use std::collections::BTreeSet;
 
 use anyhow::{Result, bail};
-use futures::future::join_all;
+use igra_api::routes;
 use igra_events::event_key;
 use igra_group::Network;
 use igra_tx::EventKey;
-use tokio::time::timeout;
 
 use super::Contact;
 use crate::{
-    connect::Signer,
-    payments::{
-        lookup::{check_source, known_sources},
-        views::view_of,
-    },
+    connect::{Signer, ask_each},
+    payments::{lookup::check_source, views::view_of},
 };
-
-/// The time for one request to a member. Looking up a payment must not delay its veto for long.
-pub const LOOK: Duration = Duration::from_secs(2);
 
 #[derive(Default)]
 struct Sources {
@@ -33,7 +26,7 @@ impl Contact {
     pub async fn event_of(&mut self, payment: &str, source: Option<&str>) -> Result<EventKey> {
         let (network, sources) = (self.group.network(), self.sources_of(payment).await);
         let with_id = Vec::from_iter(sources.with_id.iter().map(String::as_str));
-        match (source, payment.parse(), &with_id[..]) {
+        match (source, payment.trim_start_matches("0x").parse(), &with_id[..]) {
             (Some(source), ..) => {
                 check_source(source, &sources.all).map(|()| event_key(network, source, payment))
             }
@@ -57,27 +50,21 @@ impl Contact {
         }
     }
 
-    /// Asks each member separately, and moves the members that respond in time to the front.
     async fn sources_of(&mut self, id: &str) -> Sources {
-        let network = self.group.network();
-        let ask = async |mut signer: Signer| {
-            (timeout(2 * LOOK, sources_at(&mut signer, network, id)).await.ok().and_then(Result::ok), signer)
-        };
-        let mut responses = join_all(self.signers.drain(..).map(ask)).await;
-        responses.sort_by_key(|(response, _)| response.is_none());
-        let mut sources = Sources::default();
-        for (response, signer) in responses {
-            let Sources { all, with_id } = response.unwrap_or_default();
+        let (network, mut sources) = (self.group.network(), Sources::default());
+        let responses =
+            ask_each(&mut self.signers, async |signer| sources_at(signer, network, id).await).await;
+        for Sources { all, with_id } in responses.into_iter().flatten() {
             sources.all.extend(all);
             sources.with_id.extend(with_id);
-            self.signers.push(signer);
         }
         sources
     }
 }
 
 async fn sources_at(signer: &mut Signer, network: Network, id: &str) -> Result<Sources> {
-    let (all, mut with_id) = (known_sources(slice::from_mut(signer)).await?, BTreeSet::new());
+    let known = signer.call(routes::GROUP, &()).await?.known_sources.into_iter().flatten();
+    let (all, mut with_id) = (BTreeSet::from_iter(known.map(|name| name.0)), BTreeSet::new());
     for source in &all {
         if view_of(signer, event_key(network, source, id)).await?.is_some() {
             with_id.insert(source.clone());

@@ -2,18 +2,14 @@
 //! have the owners' newest policy.
 
 use anyhow::{Result, bail};
-use igra_api::{GroupAnswer, MemberState};
-use igra_core::{InterventionKind, SignedPolicyView};
-use igra_crds::diagnosis::RECOVERY_HALT;
+use igra_api::{GroupAnswer, Halt, MemberState};
+use igra_core::{InterventionKind, SignedPolicyView, Stop, StopKind};
 use igra_group::Digest;
 
 use crate::connect::PodExec;
 
 /// A signer puts this before the reason of an admin command from its own pod.
 const AT_THE_SOCKET: &str = "console: ";
-// The reason of the halt for a policy is one of these, followed by a hash.
-const APPLY_POLICY: &str = "apply the owners' policy ";
-const APPLY_LATER_POLICY: &str = "apply a later policy of the owners than ";
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Hold {
@@ -38,14 +34,13 @@ impl Hold {
         [Self::BeforeMove, Self::AfterRecovery].into_iter().find(|hold| hold.is_only_halt_of(view))
     }
 
-    /// A reason that names an [`AwaitedPolicy`] does not count as another halt.
+    /// A hold for an [`AwaitedPolicy`] does not count as another halt.
     pub fn is_only_halt_of(self, view: &MemberState) -> bool {
-        let others = reasons(view).filter(|reason| AwaitedPolicy::parse(reason).is_none());
-        others.map(|reason| reason.strip_prefix(AT_THE_SOCKET)).eq([Some(self.reasons().0)])
+        stops(view).filter(|stop| AwaitedPolicy::of(stop).is_none()).map(|stop| stop.kind).eq([self.kind()])
     }
 
     pub async fn set(self, member: &PodExec) -> Result<()> {
-        member.run(&["halt", "--reason", self.reasons().0]).await
+        member.run(&["halt", "--reason", &self.kind().hold_reason(None)]).await
     }
 
     /// Fails if the member lacks its policy, or has got another halt since the caller looked.
@@ -54,26 +49,28 @@ impl Hold {
         if let Some(halt) = view.halt.as_ref().filter(|_| !self.is_only_halt_of(&view)) {
             bail!("{} stays halted: {}", member.member, halt.text);
         }
-        member.run(&["halt", "clear", "--reason", self.reasons().1]).await
+        member.run(&["halt", "clear", "--reason", self.reason_to_lift()]).await
     }
 
     /// Whether this hold was lifted on the member's present volume.
     pub fn was_lifted_at(self, view: &MemberState) -> bool {
-        let is_ours = |reason: &str| reason.strip_prefix(AT_THE_SOCKET) == Some(self.reasons().1);
+        let is_ours = |reason: &str| reason.strip_prefix(AT_THE_SOCKET) == Some(self.reason_to_lift());
         view.interventions.iter().any(|it| it.kind == InterventionKind::HaltCleared && is_ours(&it.reason))
     }
 
-    /// The reasons that a member records for the halt, and for its end.
-    fn reasons(self) -> (&'static str, &'static str) {
+    fn kind(self) -> StopKind {
         match self {
-            Self::BeforeMove => {
-                ("igra move has not given this member the history yet: run it again", "igra move")
-            }
-            Self::AfterRecovery => (
-                "the backup lacks what the predecessor has cancelled: run igra move",
-                "igra move, after a recovery",
-            ),
-            Self::AwaitsRepeatedCancels => (RECOVERY_HALT, "igra recover: cancels and stops were repeated"),
+            Self::BeforeMove => StopKind::Move,
+            Self::AfterRecovery => StopKind::MoveAfterRecovery,
+            Self::AwaitsRepeatedCancels => StopKind::Recovery,
+        }
+    }
+
+    fn reason_to_lift(self) -> &'static str {
+        match self {
+            Self::BeforeMove => "igra move",
+            Self::AfterRecovery => "igra move, after a recovery",
+            Self::AwaitsRepeatedCancels => "igra recover: cancels and stops were repeated",
         }
     }
 }
@@ -94,7 +91,7 @@ impl AwaitedPolicy {
     /// Fails if the member's halt names a policy that has not arrived. Only the last one counts, so that another run of
     /// `igra recover` can correct it.
     pub fn check(member: &str, view: &MemberState) -> Result<()> {
-        let last = reasons(view).filter_map(Self::parse).last();
+        let last = stops(view).filter_map(|stop| Self::of(&stop)).last();
         let Some(awaited) = last.filter(|it| !it.is_met_by(view.signed_policy.as_ref())) else {
             return Ok(());
         };
@@ -115,20 +112,22 @@ impl AwaitedPolicy {
 
     fn reason(self) -> String {
         match self {
-            Self::Exactly(hash) => format!("{APPLY_POLICY}{hash}"),
-            Self::After(hash) => format!("{APPLY_LATER_POLICY}{hash}"),
+            Self::Exactly(hash) => StopKind::AwaitedPolicy.hold_reason(Some(hash)),
+            Self::After(hash) => StopKind::LaterPolicy.hold_reason(Some(hash)),
         }
     }
 
-    fn parse(reason: &str) -> Option<Self> {
-        let hash = |words| reason.strip_prefix(AT_THE_SOCKET)?.strip_prefix(words)?.parse().ok();
-        hash(APPLY_POLICY).map(Self::Exactly).or(hash(APPLY_LATER_POLICY).map(Self::After))
+    fn of(stop: &Stop) -> Option<Self> {
+        match stop.kind {
+            StopKind::AwaitedPolicy => stop.hash.map(Self::Exactly),
+            StopKind::LaterPolicy => stop.hash.map(Self::After),
+            _ => None,
+        }
     }
 }
 
-/// The core joins the reasons of a halt in this way, in every release.
-fn reasons(view: &MemberState) -> impl Iterator<Item = &str> {
-    view.halt.iter().flat_map(|halt| halt.text.split("; "))
+fn stops(view: &MemberState) -> impl Iterator<Item = Stop> {
+    view.halt.iter().flat_map(Halt::all_stops)
 }
 
 /// Whether the group has a predecessor, and none of these members has received the predecessor's history.
@@ -163,7 +162,7 @@ mod tests {
     fn only_the_last_awaited_policy_keeps_a_member_halted() {
         let [old, wrong, newest] = [1, 2, 3].map(|byte| Digest([byte; 32]));
         let member = |awaited: &[AwaitedPolicy], hash: Digest| {
-            let hold = Hold::AfterRecovery.reasons().0.to_owned();
+            let hold = Hold::AfterRecovery.kind().hold_reason(None);
             let reasons =
                 awaited.iter().map(|it| it.reason()).chain([hold]).map(|it| format!("console: {it}"));
             view(json!({
@@ -182,7 +181,7 @@ mod tests {
     #[test]
     fn a_successor_waits_until_one_member_has_the_coins_and_no_hold() {
         let member = |begun: Option<u64>, hold: Option<Hold>| {
-            let halt = hold.map(|hold| json!({"cause": "administrator", "since": 1, "text": format!("console: {}", hold.reasons().0)}));
+            let halt = hold.map(|hold| json!({"cause": "administrator", "since": 1, "text": format!("console: {}", hold.kind().hold_reason(None))}));
             view(
                 json!({"predecessor": {"group": "11".repeat(32), "address": "", "begun": begun, "awaited": []}, "halt": halt}),
             )

@@ -8,7 +8,7 @@ use igra_events::{command::Command, event_key};
 use igra_tx::{EventKey, ProposalKind};
 
 use crate::{
-    connect::{Failures, Signer, Target, admin_commands, binding, group_view, is_refusal},
+    connect::{Failures, Signer, Target, admin_commands, binding, group_view, is_refusal, target::Members},
     keys::{Credentials, KeyFile},
     payments::{Payment, is_done, known_sources, lookup::Which, replacements::arguments_for, transaction_of},
     terminal::{Output, Progress, confirm},
@@ -54,12 +54,24 @@ pub struct Cancel {
 
 impl Cancel {
     pub async fn run(self) -> Result<()> {
-        let (mut group, progress) = (self.target.administered(&self.member).await?, Progress::new());
-        let signers = &mut group.signers;
-        let key = self.which.key(group.wallet.network, signers).await?;
+        let mut group = self.target.administered(&self.member).await?;
+        let keys = self.which.keys_to_stop(group.wallet.network, &mut group.signers).await?;
+        let mut results = Vec::new();
+        for (place, key) in keys.into_iter().enumerate() {
+            // A failure for one meaning of a key must not leave the other one payable.
+            results.push(self.cancel(key, &mut group, place > 0).await?);
+        }
+        results.into_iter().collect()
+    }
+
+    /// The inner error says that the cancel was sent, and may not hold. `is_second` marks the other meaning of a key.
+    async fn cancel(&self, key: EventKey, group: &mut Members, is_second: bool) -> Result<Result<()>> {
+        let (signers, progress) = (&mut group.signers, Progress::new());
         let payment = Payment::ask(key, self.which.source.clone(), signers).await;
         let (id, sources) = (&self.which.payment, known_sources(signers).await?);
-        if !payment.is_known() {
+        if is_second {
+            progress.warn("the key may be the GUID of a LayerZero packet, so that packet is cancelled too");
+        } else if !payment.is_known() {
             // A void invites a new id, although it says nothing about the same id under another source.
             for source in sources.iter().filter(|_| self.which.source.is_some()) {
                 let other = Payment::ask(event_key(group.wallet.network, source, id), None, signers).await;
@@ -115,10 +127,10 @@ impl Cancel {
         // One member cannot tell whether the cancel is binding, so its explanation would cast doubt on the verdict.
         match (self.output, &verdict) {
             (Output::Text, Ok(_)) => payment.print_request(),
+            (Output::Json, _) if is_second => {}
             (output, _) => payment.print(output),
         }
-        progress.done(verdict?);
-        Ok(())
+        Ok(verdict.map(|verdict| progress.done(verdict)))
     }
 }
 
@@ -126,7 +138,7 @@ impl Cancel {
 async fn verdict(
     payment: &Payment,
     key: EventKey,
-    signers: &mut Vec<Signer>,
+    signers: &mut [Signer],
     accepted: &[String],
     failures: &Failures,
 ) -> Result<String> {
@@ -146,8 +158,8 @@ async fn verdict(
             transaction_of(signed)
         );
     }
-    signers.retain(|signer| accepted.contains(&signer.member));
-    let missing = check_binding(signers, failures).await?;
+    signers.sort_by_key(|signer| !accepted.contains(&signer.member));
+    let missing = check_binding(&mut signers[..accepted.len()], failures).await?;
     ensure!(
         missing.is_empty() || has_no_signatures(&Vec::from_iter(payment.events()), accepted.len()),
         "a quorum has the cancel, but signatures may have been sent before it, with which {} could still pay \

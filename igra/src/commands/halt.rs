@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Result, bail, ensure};
 use clap::Args;
 use futures::future::join_all;
 use igra_api::{AdminRequest, GroupAnswer, HaltAnswer, routes};
@@ -13,7 +13,7 @@ use serde_json::json;
 
 use crate::{
     cluster::kubectl::{self, UNLESS_IN_GIT},
-    connect::{ClusterGroup, Signer, Target, binding, first_answer, group_view},
+    connect::{ClusterGroup, Signer, Target, binding, group_view},
     keys::Credentials,
     terminal::{Progress, in_words},
 };
@@ -108,14 +108,6 @@ impl Halt {
         };
         let (halted, failed) = self.halt_each(urls.signers(&token).await, "the group").await;
         let mut members = BTreeSet::from_iter(halted.iter().flat_map(|answer| answer.members.clone()));
-        // Signers of version 0.1 name the members only to a token that reads.
-        if members.is_empty() && !halted.is_empty() {
-            let mut readers = urls.signers(&urls.token().unwrap_or_default()).await;
-            let group = first_answer(&mut readers, routes::GROUP, &()).await;
-            let group = group
-                .context("could not read the list of members: a member without a --url may still sign")?;
-            members.extend(group.members.into_iter().map(|member| member.name));
-        }
         members.retain(|member| halted.iter().all(|answer| answer.member != *member));
         members.extend(failed);
         ensure!(

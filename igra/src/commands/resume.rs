@@ -4,14 +4,13 @@ mod waiting_policy;
 
 use anyhow::{Result, ensure};
 use clap::Args;
-use futures::future::join_all;
 use igra_api::routes;
 use igra_events::command::Command;
 use igra_group::Digest;
 
 use crate::{
     backup::AwaitedPolicy,
-    connect::{Failures, Target, admin_commands},
+    connect::{Failures, Target, admin_commands, ask_each},
     keys::{Credentials, KeyFile},
     terminal::{Progress, by_text, confirm},
 };
@@ -53,7 +52,7 @@ impl Resume {
     pub async fn run(self) -> Result<()> {
         let (mut group, progress) = (self.target.administered(&self.member).await?, Progress::new());
         let signers = &mut group.signers;
-        let views = join_all(signers.iter_mut().map(|signer| signer.call(routes::GROUP, &()))).await;
+        let views = ask_each(signers, async |signer| signer.call(routes::GROUP, &()).await).await;
         let (mut halted, mut failures) = (Vec::new(), Failures::default());
         let (mut policies, mut reasons) = (Vec::new(), Vec::new());
         for (signer, view) in signers.iter_mut().zip(views) {

@@ -4,16 +4,15 @@ use std::collections::BTreeMap;
 
 use anyhow::{Result, bail, ensure};
 use clap::Args;
-use futures::future::join_all;
 use igra_api::EventAnswer;
 use igra_config::text::visible;
 use igra_core::SessionState;
 use igra_tx::EventKey;
-use tokio::time::timeout;
 
 use crate::{
-    approvals::{Contact, lookup::LOOK, stop::GuardianStopFlags},
-    payments::{summary, views::view_of},
+    approvals::{Contact, stop::GuardianStopFlags},
+    payments::{lookup::keys_meant_by, summary, views},
+    terminal::Progress,
 };
 
 pub const EXAMPLES: &str = "Examples:
@@ -55,14 +54,31 @@ impl Veto {
             None => {
                 let payment = self.payment.as_deref().unwrap_or_default();
                 ensure!(
-                    !self.unseen || self.source.is_some() || payment.parse::<EventKey>().is_ok(),
+                    !self.unseen
+                        || self.source.is_some()
+                        || payment.trim_start_matches("0x").parse::<EventKey>().is_ok(),
                     "with --unseen, an id needs --source NAME"
                 );
                 contact.event_of(payment, self.source.as_deref()).await?
             }
         };
+        let events = match self.source {
+            Some(_) => vec![event],
+            None => {
+                let has_prefix = self.payment.as_ref().is_some_and(|it| it.starts_with("0x"));
+                keys_meant_by(event, has_prefix, contact.group.network(), &mut contact.signers).await
+            }
+        };
+        let mut results = Vec::new();
+        for event in events {
+            results.push(self.veto(event, &mut contact, &progress).await);
+        }
+        results.into_iter().collect()
+    }
+
+    async fn veto(&self, event: EventKey, contact: &mut Contact, progress: &Progress) -> Result<()> {
         // A mistyped key would stop nothing.
-        let views = views_of(&mut contact, event).await;
+        let views = views_of(contact, event).await;
         match &views {
             Some(views) if views.is_empty() => ensure!(
                 self.unseen,
@@ -71,11 +87,11 @@ impl Veto {
             ),
             views => views.iter().flatten().take(1).for_each(|(_, view)| eprintln!("{}", summary(view))),
         }
-        let stop = self.stop.give(&mut contact, Some(event), &progress).await?;
+        let stop = self.stop.give(contact, Some(event), progress).await?;
         let lacking = contact.group.members().len() - stop.members.len();
-        let latest = views_of(&mut contact, event).await;
+        let latest = views_of(contact, event).await;
         check_in_time([&views, &latest], lacking, contact.group.threshold().needed())?;
-        self.stop.report(&mut contact, &stop, &progress).await?;
+        self.stop.report(contact, &stop, progress).await?;
         if latest.is_none() {
             progress.warn(
                 "no member has shown this payment's state. If it is already signed, the veto is too late",
@@ -98,8 +114,8 @@ impl Veto {
 type Views = Option<BTreeMap<usize, EventAnswer>>;
 
 async fn views_of(contact: &mut Contact, event: EventKey) -> Views {
-    let asked = contact.signers.iter_mut().map(|signer| timeout(LOOK, view_of(signer, event)));
-    let answers = Vec::from_iter(join_all(asked).await.into_iter().map(|answer| answer.ok()?.ok()));
+    let answers =
+        Vec::from_iter(views::views_of(&mut contact.signers, event).await.into_iter().map(Result::ok));
     let is_answered = answers.iter().any(Option::is_some);
     is_answered.then(|| (0..).zip(answers).filter_map(|(at, answer)| Some((at, answer??))).collect())
 }

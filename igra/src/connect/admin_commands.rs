@@ -10,7 +10,7 @@ use igra_group::GroupId;
 use igra_keys::ApproverKey;
 
 use crate::{
-    connect::signer::{Signer, is_refusal},
+    connect::{Round, Signer, is_refusal},
     terminal::{Progress, by_text, in_words},
 };
 
@@ -23,22 +23,22 @@ pub async fn send<K: Borrow<ApproverKey>>(
     group: GroupId,
     key: impl FnOnce() -> Result<Option<K>>,
 ) -> Result<Vec<Result<()>>> {
-    let by_token = join_all(commands.iter_mut().map(|(signer, command)| with_token(signer, command))).await;
+    let round = Round::needing_majority_of(commands.len());
+    let first = commands
+        .iter_mut()
+        .map(|(signer, command)| round.ask(signer, async |it| with_token(it, command).await));
+    let by_token = join_all(first).await;
     let lacks_right = |error: &anyhow::Error| is_refusal(error, ErrorCode::Forbidden);
     let key = if by_token.iter().any(|it| it.as_ref().is_err_and(lacks_right)) { key()? } else { None };
+    let round = Round::needing_majority_of(commands.len());
     let retry = async |((signer, command), by_token): ((&mut Signer, Command), Result<()>)| {
-        let response = match (by_token, &key) {
+        let response = round.ask(signer, async |signer| match (by_token, &key) {
             (Err(refusal), Some(key)) if lacks_right(&refusal) => {
-                match signed(signer, command, group, key.borrow()).await {
-                    Err(error) if is_refusal(&error, ErrorCode::NotFound) => {
-                        Err(refusal.context("the signer's version is too old for signed commands"))
-                    }
-                    response => response,
-                }
+                signed(signer, command, group, key.borrow()).await
             }
             (response, _) => response,
-        };
-        response.or_else(|error| if changes_nothing(&error) { Ok(()) } else { Err(error) })
+        });
+        response.await.or_else(|error| if changes_nothing(&error) { Ok(()) } else { Err(error) })
     };
     Ok(join_all(commands.into_iter().zip(by_token).map(retry)).await)
 }

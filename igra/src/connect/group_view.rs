@@ -6,7 +6,7 @@ use igra_api::{GroupAnswer, MemberState, Refusal, routes};
 use igra_core::{HistoryView, SignedPolicyView};
 
 use crate::{
-    connect::signer::Signer,
+    connect::{Round, Signer},
     terminal::{Progress, in_words},
 };
 
@@ -19,7 +19,7 @@ pub async fn of(signer: &mut Signer) -> Result<GroupAnswer> {
 
 /// Leaves out the members that do not answer.
 pub async fn of_each(signers: &mut [Signer]) -> Vec<GroupAnswer> {
-    join_all(signers.iter_mut().map(of)).await.into_iter().flatten().collect()
+    Round::needing_majority_of(signers.len()).ask_each(signers, of).await.into_iter().flatten().collect()
 }
 
 /// Drops the signers that do not answer. Fails if none does, or if one is too old.

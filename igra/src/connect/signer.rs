@@ -1,30 +1,50 @@
 //! Calls the API of one member, and waits while it is over its rate limit or does not know a new token yet.
+//!
+//! A member that has not responded in time is *silent*. Calls to it fail at once, until it responds to a probe.
 
-use std::time::{Duration, SystemTime};
+use std::{
+    future::pending,
+    time::{Duration, SystemTime},
+};
 
-use anyhow::{Context, Result, bail};
+use anyhow::{Context, Result};
 use igra_api::{
     Client, ErrorCode, Refusal,
     client::{Error, Token, Url},
     refusal::Code,
-    routes::Route,
+    routes::{self, Route},
     rpc,
 };
 use igra_crds::SignerGroup;
 use serde::{Serialize, de::DeserializeOwned};
-use tokio::time::sleep;
+use tokio::{
+    task::JoinSet,
+    time::{sleep, timeout},
+};
 
-use crate::{cluster::Cluster, connect::port_forward::PortForward, terminal::Progress};
+use crate::{
+    cluster::Cluster,
+    connect::{
+        port_forward::PortForward,
+        round::{GRACE, Others},
+    },
+    terminal::Progress,
+};
 
 /// How often one call waits a second for the signer's rate limit.
 const MAX_PAUSES: usize = 3;
 /// Kubernetes brings a changed Secret into the pods within this time.
 const TOKENS_ARRIVE: Duration = Duration::from_secs(150);
+/// How long a round without enough responses waits for a silent member.
+const FOR_SILENT: Duration = Duration::from_secs(15);
 const BETWEEN_PAGES: Duration = Duration::from_millis(200);
 
 pub struct Signer {
     pub member: String,
-    client: Client,
+    /// None while the member is silent, and the probe has the client.
+    client: Option<Client>,
+    probe: JoinSet<Client>,
+    pub(super) others: Option<Others>,
     is_pod: bool,
     /// Until then the signer may not know the token yet.
     token_is_new_until: Option<SystemTime>,
@@ -54,26 +74,32 @@ pub async fn first_answer<In: Serialize, Out: DeserializeOwned>(
 impl Signer {
     pub fn of(cluster: &Cluster, group: &SignerGroup, member: &str, token: &Token) -> Self {
         let client = Client::over(PortForward::to(cluster, group, member)).with_token(Some(token.clone()));
-        Self { member: member.to_owned(), client, is_pod: true, token_is_new_until: None }
+        Self { is_pod: true, ..Self::new(member.to_owned(), client) }
     }
 
     /// Without a name, it is called by its URL.
     pub fn at(url: &Url, name: Option<&str>, token: Option<Token>) -> Self {
         let client = name.into_iter().fold(Client::at(url.clone()).with_token(token), Client::for_member);
+        Self::new(name.map_or(url.to_string(), str::to_owned), client)
+    }
+
+    fn new(member: String, client: Client) -> Self {
         Self {
-            member: name.map_or(url.to_string(), str::to_owned),
-            client,
+            member,
+            client: Some(client),
+            probe: JoinSet::new(),
+            others: None,
             is_pod: false,
             token_is_new_until: None,
         }
     }
 
     pub fn behind_load_balancer(self) -> Self {
-        Self { client: self.client.behind_load_balancer(), ..self }
+        Self { client: self.client.map(Client::behind_load_balancer), ..self }
     }
 
     pub fn with_max_body_bytes(self, bytes: usize) -> Self {
-        Self { client: self.client.with_max_body_bytes(bytes), ..self }
+        Self { client: self.client.map(|client| client.with_max_body_bytes(bytes)), ..self }
     }
 
     /// Makes calls wait until the signer knows a token that was made at this time.
@@ -104,18 +130,13 @@ impl Signer {
         method: &rpc::Method<Params, Out>,
         params: &[Params],
     ) -> Result<Vec<Result<Out, Refusal>>> {
-        match self.patiently(async |client| client.batch(method, params).await).await {
-            Err(error) if is_refusal(&error, ErrorCode::NotFound) => {
-                bail!("the signer version of {} is too old for payment lists: upgrade the group", self.member)
-            }
-            results => results,
-        }
+        self.patiently(async |client| client.batch(method, params).await).await
     }
 
     async fn patiently<T>(&mut self, call: impl AsyncFn(&mut Client) -> Result<T, Error>) -> Result<T> {
         let (mut pauses, mut has_warned) = (0, false);
         loop {
-            let mut refusal = match call(&mut self.client).await {
+            let mut refusal = match self.unless_silent(&call).await {
                 Err(Error::Refused(refusal)) => refusal,
                 // A proxy may have a rate limit of its own, for which nginx responds with 503.
                 Err(Error::Foreign(status)) if (status == 429 || status == 503) && pauses < MAX_PAUSES => {
@@ -143,4 +164,42 @@ impl Signer {
             sleep(Duration::from_secs(1)).await;
         }
     }
+
+    async fn unless_silent<T>(
+        &mut self,
+        call: impl AsyncFn(&mut Client) -> Result<T, Error>,
+    ) -> Result<T, Error> {
+        let mut others = self.others.as_mut().filter(|others| others.are_asked());
+        if self.client.is_none() {
+            let given_up = async {
+                if let Some(others) = &mut others {
+                    _ = timeout(FOR_SILENT, others.until_enough()).await;
+                }
+            };
+            tokio::select! {
+                biased;
+                Some(Ok(client)) = self.probe.join_next() => self.client = Some(client),
+                () = given_up => {}
+            }
+        }
+        let client = self.client.as_mut().ok_or(Error::Timeout)?;
+        let too_late = async {
+            let Some(others) = others else { return pending().await };
+            others.until_enough().await;
+            sleep(GRACE).await;
+        };
+        let response = tokio::select! {
+            response = call(client) => response,
+            () = too_late => Err(Error::Timeout),
+        };
+        if let Some(client) = self.client.take_if(|_| matches!(response, Err(Error::Timeout))) {
+            self.probe.spawn(until_responsive(client));
+        }
+        response
+    }
+}
+
+async fn until_responsive(mut client: Client) -> Client {
+    while let Err(Error::Timeout) = client.call(routes::GROUP, &()).await {}
+    client
 }

@@ -16,6 +16,7 @@ use crate::{
     connect::{
         allowed::Allowed,
         connection::{Connection, Member},
+        round::ask_each,
         signer::Signer,
     },
     keys::Credentials,
@@ -114,7 +115,7 @@ impl UrlFlags {
         let ask = async |signer: &mut Signer| {
             timeout(patience, signer.call(routes::IDENTITY, &())).await.ok().context("no response in time")?
         };
-        let mut identities = join_all(all.iter_mut().map(ask)).await;
+        let mut identities = ask_each(&mut all, ask).await;
         let answered = all.iter().zip(&identities).find_map(|(signer, it)| Some((signer, it.as_ref().ok()?)));
         let Some((first, &Identity { network, group, .. })) = answered else {
             let error = identities.pop().and_then(Result::err).context("no --url was specified")?;

@@ -316,11 +316,9 @@ fn stops(
     Ok(all.into_values().collect())
 }
 
-/// Whether the policy names the stop's guardian, and has not lifted the stop.
+/// Whether the policy has not lifted the stop.
 fn holds(stop: &StopView, policy: &Value) -> bool {
-    let lists =
-        |field: &str, item: Value| policy["spec"][field].as_array().is_some_and(|list| list.contains(&item));
-    lists("guardians", json!(stop.by)) && !lists("lifted", json!(stop.hash))
+    !policy["spec"]["lifted"].as_array().is_some_and(|lifted| lifted.contains(&json!(stop.hash)))
 }
 
 async fn seals(signers: &mut [Signer], hash: Digest) -> Result<BTreeMap<String, igra_keys::BackupSeal>> {

@@ -17,6 +17,9 @@ use crate::{
     terminal::{Progress, confirm},
 };
 
+/// Stands for the reason of a void whose stops no member knows.
+const UNKNOWN_REASON: &str = "unknown";
+
 #[derive(Args, Debug, Default)]
 pub struct Consent {
     /// Replace a request although it was vetoed, or cancelled by someone else, for exactly this reason; can be repeated
@@ -37,7 +40,12 @@ pub fn is_interactive() -> bool {
 impl Consent {
     /// Fails unless each stop of `id` is confirmed. `names` are the caller's.
     pub fn check_stops(&self, id: &str, past: &Past, names: &[String]) -> Result<()> {
-        past.check_is_complete(id)?;
+        ensure!(past.has_response, "no member could say whether somebody has stopped {id}: try again later");
+        ensure!(
+            !past.has_unknown_stops() || self.confirm_reason.iter().any(|given| given == UNKNOWN_REASON),
+            "no responding member knows why {id} is void, so it is not replaced. Ask the guardians and administrators. \
+             If nobody has stopped it, add --confirm-reason {UNKNOWN_REASON}"
+        );
         let open = self.unconfirmed(id, past, names);
         ensure!(
             open.is_empty(),

@@ -1,14 +1,13 @@
 //! Asks all members what they know of one id, so that `igra` neither pays it again nor reports another payment as this one.
 
 use anyhow::{Result, bail};
-use futures::future::join_all;
 use igra_api::EventAnswer;
 use igra_events::{Request, event_key};
 
 use crate::payments::{
     follow::{Likeness, OTHER_ID, SEE_WHY, is_done, transaction_of},
     payer::Payer,
-    views::view_of,
+    views::views_of,
 };
 
 /// Says why an id of a former source is not sent.
@@ -57,7 +56,7 @@ pub async fn confirm(payer: &mut Payer, request: &Request, paid: &EventAnswer) -
 /// What each member has under an id. Fails only if no member answers.
 pub async fn ask_all(payer: &mut Payer, source: &str, id: &str) -> Result<Vec<EventAnswer>> {
     let key = event_key(payer.wallet.network, source, id);
-    let mut answers = join_all(payer.signers.iter_mut().map(|signer| view_of(signer, key))).await;
+    let mut answers = views_of(&mut payer.signers, key).await;
     if answers.iter().all(Result::is_err) {
         answers.pop().transpose()?;
     }

@@ -4,22 +4,21 @@ use std::collections::BTreeSet;
 
 use anyhow::{Result, anyhow, bail, ensure};
 use clap::Args;
-use futures::future::join_all;
-use igra_api::{EventAnswer, routes};
+use igra_api::{EventAnswer, PolicyAnswer, routes};
 use igra_config::text::visible;
 use igra_core::SessionState;
-use igra_events::event_key;
+use igra_events::{event_key, layerzero};
 use igra_group::Network;
 use igra_tx::EventKey;
 use serde_json::{Value, json};
 
 use crate::{
-    connect::Signer,
+    connect::{Signer, ask_each},
     payments::{
         follow::{REPLACE, event_json, is_done, summary},
         replacements::ReplacementSearch,
-        stops::{ASK_FIRST, describe, stops_of},
-        views::view_of,
+        stops::{ASK_FIRST, UNKNOWN_STOPS, describe, stops_of},
+        views::views_of,
     },
     terminal::{Output, Progress, by_text, in_words},
 };
@@ -93,7 +92,16 @@ impl Which {
         }
     }
 
-    /// A bridge shows the id of a message, which is its key, with 0x.
+    /// The keys that a stop must cover.
+    pub async fn keys_to_stop(&self, network: Network, signers: &mut [Signer]) -> Result<Vec<EventKey>> {
+        let key = self.key(network, signers).await?;
+        Ok(match self.as_key().filter(|given| meanings(network, *given).contains(&key)) {
+            Some(given) => keys_meant_by(given, true, network, signers).await,
+            None => vec![key],
+        })
+    }
+
+    /// A bridge shows the id of a message with 0x.
     fn as_key(&self) -> Option<EventKey> {
         self.payment.to_lowercase().trim_start_matches("0x").parse().ok().filter(|_| !self.is_id)
     }
@@ -107,11 +115,13 @@ impl Which {
         };
         let as_id =
             sources.iter().map(|source| (event_key(network, source, &self.payment), Some(source.clone())));
-        let as_key = self.as_key().map(|key| (key, None));
-        ensure!(as_key.is_some() || !self.is_key, "an event key must be 64 hex digits");
+        ensure!(self.as_key().is_some() || !self.is_key, "an event key must be 64 hex digits");
         let mut payments = Vec::new();
-        for (key, source) in as_id.chain(as_key) {
+        for (key, source) in as_id {
             payments.push(Payment::ask(key, source, signers).await);
+        }
+        if let Some(given) = self.as_key() {
+            payments.push(Payment::ask_by_key_or_guid(given, network, signers).await);
         }
         let (mut known, unknown): (Vec<_>, Vec<_>) =
             payments.into_iter().partition(|payment| payment.events().next().is_some());
@@ -157,10 +167,35 @@ impl Which {
     }
 }
 
+/// The key of the payment that 64 hex digits name. If no member knows one and the group pays LayerZero packets, it is
+/// both meanings. `may_be_guid` decides if no member shows its policy.
+pub async fn keys_meant_by(
+    given: EventKey,
+    may_be_guid: bool,
+    network: Network,
+    signers: &mut [Signer],
+) -> Vec<EventKey> {
+    let payment = Payment::ask_by_key_or_guid(given, network, signers).await;
+    if payment.is_known() {
+        return vec![payment.key];
+    }
+    let policies = ask_each(signers, async |signer| signer.call(routes::POLICY, &()).await).await;
+    let has_packets = |policy: &PolicyAnswer| {
+        let policy: Value = serde_yaml::from_str(&policy.yaml).unwrap_or_default();
+        policy["sources"].as_array().into_iter().flatten().any(|source| !source["layerzero"].is_null())
+    };
+    let may_be_guid = policies.iter().flatten().map(has_packets).max().unwrap_or(may_be_guid);
+    meanings(network, given).into_iter().take(1 + usize::from(may_be_guid)).collect()
+}
+
+/// 64 hex digits are an event key, such as the id of a Hyperlane message, or the GUID of a LayerZero packet.
+fn meanings(network: Network, given: EventKey) -> [EventKey; 2] {
+    [given, layerzero::event_key(network, given.as_bytes())]
+}
+
 /// A mistyped source gives the key of no request, so a cancel with it would leave the intended one payable.
 pub fn check_source(source: &str, known: &BTreeSet<String>) -> Result<()> {
     let names = Vec::from_iter(known.iter().map(String::as_str));
-    // Members of earlier releases name none.
     ensure!(
         names.is_empty() || names.contains(&source),
         "the group has no source {source}, only {}",
@@ -171,9 +206,21 @@ pub fn check_source(source: &str, known: &BTreeSet<String>) -> Result<()> {
 
 impl Payment {
     pub async fn ask(key: EventKey, source: Option<String>, signers: &mut [Signer]) -> Self {
-        let answers =
-            signers.iter_mut().map(async |signer| (signer.member.clone(), view_of(signer, key).await));
-        Self { key, source, answers: join_all(answers).await, replacement: None }
+        let views = views_of(signers, key).await;
+        let answers = signers.iter().map(|signer| signer.member.clone()).zip(views).collect();
+        Self { key, source, answers, replacement: None }
+    }
+
+    /// A stop of an unknown payment covers both meanings, so the one that has a request comes first.
+    async fn ask_by_key_or_guid(given: EventKey, network: Network, signers: &mut [Signer]) -> Self {
+        let [key, packet] = meanings(network, given);
+        let by_key = Self::ask(key, None, signers).await;
+        if by_key.is_known() {
+            return by_key;
+        }
+        let by_guid = Self::ask(packet, None, signers).await;
+        let rank = |it: &Self| (it.is_known(), it.events().next().is_some());
+        if rank(&by_guid) > rank(&by_key) { by_guid } else { by_key }
     }
 
     /// Looks for the replacement of a void request. `given` is the id or the key by which the request was found.
@@ -235,6 +282,9 @@ impl Payment {
             None if !stops.is_empty() => {
                 println!("\n{}.{}", describe("The request", &stops), self.effect_of_stops());
             }
+            None if self.is_void() && self.events().all(|event| event.stops.is_none()) => {
+                println!("\n{UNKNOWN_STOPS}.")
+            }
             None if self.is_void() => println!("\n{REPLACE}. A bridge message cannot be replaced."),
             None => {}
         }
@@ -281,7 +331,7 @@ impl Payment {
 
 /// The sources that any member has or remembers. Fails if no member answers.
 pub async fn known_sources(signers: &mut [Signer]) -> Result<BTreeSet<String>> {
-    let mut groups = join_all(signers.iter_mut().map(|signer| signer.call(routes::GROUP, &()))).await;
+    let mut groups = ask_each(signers, async |signer| signer.call(routes::GROUP, &()).await).await;
     if groups.iter().all(Result::is_err) {
         groups.pop().transpose()?;
     }

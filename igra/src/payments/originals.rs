@@ -1,11 +1,11 @@
 //! Checks the originals of a replacement: each must be void, and the user must consent if one was vetoed or cancelled.
 
 use anyhow::{Result, anyhow, bail, ensure};
-use futures::future::join_all;
 use igra_api::{EventAnswer, Refusal, RequestQuery, routes};
 use igra_core::SessionState;
 use igra_events::event_key;
 
+use crate::connect::ask_each;
 use crate::{
     payments::{
         consent::Consent,
@@ -69,7 +69,8 @@ pub async fn check_void(payer: &mut Payer, id: &str, needed: usize) -> Result<()
 /// out that it was paid. A member that lies or is not synced is outvoted whenever the others are a quorum.
 pub async fn check_not_missed(payer: &mut Payer, original: &str) -> Result<()> {
     let query = RequestQuery::new(payer.source.name.clone(), original.to_owned());
-    let answers = join_all(payer.signers.iter_mut().map(|signer| signer.call(routes::REQUEST, &query))).await;
+    let answers =
+        ask_each(&mut payer.signers, async |signer| signer.call(routes::REQUEST, &query).await).await;
     let votes = Vec::from_iter(answers.into_iter().filter_map(|answer| {
         answer.err()?.downcast_ref::<Refusal>()?.details.get("mayHaveMissed")?.as_bool()
     }));

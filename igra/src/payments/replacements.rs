@@ -3,7 +3,6 @@
 
 use std::collections::BTreeMap;
 
-use futures::future::join_all;
 use igra_api::{EventAnswer, RequestStop};
 use igra_config::text::visible;
 use igra_core::SessionState;
@@ -16,8 +15,8 @@ use crate::{
     connect::Signer,
     payments::{
         follow::{is_done, summary, transaction_of},
-        stops::{ASK_FIRST, add_new, describe, makes_way_for},
-        views::view_of,
+        stops::{ASK_FIRST, UNKNOWN_STOPS, add_new, describe, makes_way_for},
+        views::views_of,
     },
     terminal::shell_word,
 };
@@ -37,6 +36,8 @@ pub struct ReplacementSearch {
     event: Option<EventAnswer>,
     /// By id: the stops that any member reports for the void request or for a replacement.
     stops: BTreeMap<String, Vec<RequestStop>>,
+    /// By id: whether any member that shows the request knows its stops.
+    are_stops_known: BTreeMap<String, bool>,
 }
 
 /// The id of a replacement. It depends on the old id alone, so a request is replaced only once. The client packages
@@ -59,17 +60,18 @@ impl ReplacementSearch {
             voids: 1,
             event: None,
             stops: BTreeMap::new(),
+            are_stops_known: BTreeMap::new(),
         }
     }
 
     /// Silent members can hide a replacement. That is safe, because the advised command would send the same id.
     pub async fn find(mut self, network: Network, signers: &mut [Signer]) -> Self {
         let void = self.void_key(network);
-        let views = join_all(signers.iter_mut().map(|signer| view_of(signer, void))).await;
+        let views = views_of(signers, void).await;
         views.into_iter().flatten().flatten().for_each(|event| self.note_void(&event));
         loop {
             let key = self.key(network);
-            let views = join_all(signers.iter_mut().map(|signer| view_of(signer, key))).await;
+            let views = views_of(signers, key).await;
             views.into_iter().flatten().flatten().for_each(|event| self.note(event));
             if !self.skip_void() {
                 return self;
@@ -131,6 +133,7 @@ impl ReplacementSearch {
                 arguments_for(&self.source, &id)
             ),
             None if !stopped.is_empty() => ASK_FIRST.to_owned(),
+            None if self.are_stops_known.get(&self.void) == Some(&false) => UNKNOWN_STOPS.to_owned(),
             None => format!(
                 "{}If the payment is still due and was not made under another id, this command pays it only \
                  once, whoever runs it: igra pay ADDRESS KAS --replaces {} --source {source}",
@@ -146,6 +149,7 @@ impl ReplacementSearch {
     }
 
     fn note_stops(&mut self, id: String, event: &EventAnswer) {
+        *self.are_stops_known.entry(id.clone()).or_default() |= event.stops.is_some();
         let (mut stops, replacement) = (event.all_stops(), id_after(&id));
         stops.retain(|stop| !makes_way_for(stop, &replacement));
         if !stops.is_empty() {
@@ -219,6 +223,6 @@ mod tests {
     }
 
     fn event(state: &str) -> EventAnswer {
-        serde_json::from_value(json!({"event": "11".repeat(32), "state": state})).unwrap()
+        serde_json::from_value(json!({"event": "11".repeat(32), "state": state, "stops": []})).unwrap()
     }
 }

@@ -4,7 +4,6 @@
 use std::path::Path;
 
 use anyhow::{Context, Result, bail};
-use futures::future::join_all;
 use igra_api::routes;
 use igra_config::{ApiSource, Config, PolicyFile, SIGNED_POLICY_FILE, VolumeRule};
 use igra_crds::{
@@ -16,7 +15,7 @@ use igra_tx::SMALLEST_PAYMENT;
 use serde_json::json;
 
 use crate::{
-    connect::{Signer, connection::Connection},
+    connect::{Round, Signer, connection::Connection},
     policy::Document,
     terminal::in_words,
 };
@@ -54,7 +53,9 @@ impl Rules {
     /// The policy that most members report. At least `needed` must, so that a dishonest one cannot change it.
     pub async fn of_members(signers: &mut [Signer], needed: usize) -> Result<Self> {
         const ADVICE: &str = "add --policy with the group's policy.yaml";
-        let answers = join_all(signers.iter_mut().map(|signer| signer.call(routes::POLICY, &()))).await;
+        let answers = Round::needing(needed)
+            .ask_each(signers, async |signer| signer.call(routes::POLICY, &()).await)
+            .await;
         let texts = Vec::from_iter(answers.iter().flatten().map(|answer| answer.yaml.as_str()));
         let Some(text) = agreed(&texts, needed) else {
             let failure = answers.iter().find_map(|answer| answer.as_ref().err());

@@ -1,18 +1,11 @@
 //! Reads the members' views of one payment, and finds the end on which enough of them agree.
 
-use std::time::Duration;
-
 use anyhow::Result;
-use futures::future::join_all;
 use igra_api::{ErrorCode, EventAnswer, routes};
 use igra_core::SessionState;
 use igra_tx::EventKey;
-use tokio::time::timeout;
 
-use crate::connect::{Signer, is_refusal};
-
-/// One member that hangs must not hold up a command that another member has answered.
-const PATIENCE: Duration = Duration::from_secs(2);
+use crate::connect::{Round, Signer, ask_each, is_refusal};
 
 /// One member's view of an event. `None` if it does not know the event.
 pub async fn view_of(signer: &mut Signer, key: EventKey) -> Result<Option<EventAnswer>> {
@@ -24,8 +17,14 @@ pub async fn view_of(signer: &mut Signer, key: EventKey) -> Result<Option<EventA
 
 /// The views of all signers but the first, which is the one that has responded to `first_answer`.
 pub async fn other_views(signers: &mut [Signer], key: EventKey) -> Vec<EventAnswer> {
-    let asked = signers.iter_mut().skip(1).map(|signer| timeout(PATIENCE, view_of(signer, key)));
-    join_all(asked).await.into_iter().filter_map(|view| view.ok()?.ok()?).collect()
+    let others = signers.get_mut(1..).unwrap_or_default();
+    let views = Round::needing(0).ask_each(others, async |signer| view_of(signer, key).await).await;
+    views.into_iter().flatten().flatten().collect()
+}
+
+/// Each member's view, in the order of the signers.
+pub async fn views_of(signers: &mut [Signer], key: EventKey) -> Vec<Result<Option<EventAnswer>>> {
+    ask_each(signers, async |signer| view_of(signer, key).await).await
 }
 
 /// The first view with an end that `needed` members show: a void, or a payment by one transaction.

@@ -7,13 +7,13 @@ use std::{net::SocketAddr, time::Duration};
 
 use igra_api::{CheckStatus, Client, HealthCheck, routes};
 use igra_config::health::{
-    ABLE, BALANCE, ChainRead, GOSSIP, KASPA_NODE, LAG, OWNERS, POLICY, POLICY_HASH, REACHED, RESERVE,
+    ABLE, BALANCE, ChainRead, GOSSIP, KASPA_NODE, LAG, OWNERS, POLICY, POLICY_HASH, REACHED, REMEDY, RESERVE,
     TOKENS_REFUSED, VAULT,
 };
 use igra_crds::ReserveStatus;
 use igra_group::Sompi;
 use serde::Deserialize;
-use serde_json::{Map, Value};
+use serde_json::{Map, Value, json};
 
 /// The longest version or hash that is repeated in a status.
 const MAX_FACT_BYTES: usize = 64;
@@ -49,9 +49,16 @@ impl Health {
         let detail =
             |check, name: &str| find(check).and_then(|check| check.details.get(name)).unwrap_or(&Value::Null);
         let short = |text: &String| text.len() <= MAX_FACT_BYTES;
-        // Details and latency change with each response.
+        // Other details and the latency change with each response.
         let bare = |check: &HealthCheck| {
-            HealthCheck::new(check.name.clone(), check.status, check.message.clone(), Map::new(), 0)
+            let remedy = check.details.get(REMEDY).map(|_| (REMEDY.to_owned(), json!(check.remedy())));
+            HealthCheck::new(
+                check.name.clone(),
+                check.status,
+                check.message.clone(),
+                Map::from_iter(remedy),
+                0,
+            )
         };
         let troubles =
             Vec::from_iter(checks.iter().filter(|check| check.status != CheckStatus::Pass).map(bare));

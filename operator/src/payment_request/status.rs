@@ -73,7 +73,7 @@ pub enum Heard {
 
 /// The most advanced of several members' views. It has the stops of all of them, because a new disk has lost its own.
 pub(crate) fn furthest(views: Vec<Event>) -> Option<Event> {
-    let mut stops = Vec::new();
+    let (mut stops, are_known) = (Vec::new(), views.iter().any(|view| view.stops.is_some()));
     for stop in views.iter().flat_map(Event::all_stops) {
         if !stops.contains(&stop) {
             stops.push(stop);
@@ -83,7 +83,7 @@ pub(crate) fn furthest(views: Vec<Event>) -> Option<Event> {
         let is_final = matches!(event.state, SessionState::Paid | SessionState::Void);
         (is_final, event.is_paid(), event.transaction.is_some())
     })?;
-    event.stops = Some(stops);
+    event.stops = (are_known || !stops.is_empty()).then_some(stops);
     Some(event)
 }
 
@@ -221,7 +221,13 @@ fn next_state(
 /// Says who has stopped the request, and why. It advises a replacement only if nobody has.
 fn void_message(request: &PaymentRequest, void: &Event) -> String {
     let stops = Vec::from_iter(void.all_stops().iter().take(MAX_STOPS_SHOWN).map(ToString::to_string));
-    let next = if stops.is_empty() {
+    let next = if stops.is_empty() && void.stops.is_none() {
+        format!(
+            "No member knows whether somebody has stopped it: see `igra why --key {} {}`",
+            void.event,
+            group_flags(request)
+        )
+    } else if stops.is_empty() {
         replacement_advice(request)
     } else {
         format!(
@@ -385,7 +391,7 @@ mod tests {
     #[test]
     fn a_request_that_will_not_be_paid_advises_its_one_replacement_whatever_the_signer_says() {
         let explanation = json!({"reason": "void", "text": "send a request with a new id"});
-        let event = json!({"event": "ee".repeat(32), "state": VOID, "explanation": explanation});
+        let event = json!({"event": "ee".repeat(32), "state": VOID, "explanation": explanation, "stops": []});
         let void = Heard::Known(serde_json::from_value(event).unwrap());
         for heard in [void, never(), Heard::Conflict("e".to_owned())] {
             let mut request = after(Value::Null, "too_few_approvals");

@@ -31,6 +31,8 @@ const EVENTS: [(&str, &str, Option<u64>, Option<&str>); 10] = [
 ];
 
 const OF_THE_REQUEST: [&str; 3] = ["source", "id", "memo"];
+/// The fields that only a running signer adds, from its ledger.
+const OF_THE_LEDGER: [&str; 2] = ["outputIndex", "rejected"];
 
 #[test]
 fn every_event_is_as_its_program_left_it() {
@@ -50,6 +52,7 @@ fn every_event_is_as_its_program_left_it() {
             let new = serde_json::to_value(EventAnswer::new(session, &identity)).unwrap();
 
             let mut old = facts(old);
+            old.as_object_mut().unwrap().retain(|field, _| !OF_THE_LEDGER.contains(&field.as_str()));
             // Without a node, the releases showed the depth 0, and so took `settled` back. It counts from the last block.
             if let Some(accepted) = accepted_at(id) {
                 let depth = new["depth"].as_u64().expect(&place);
@@ -103,7 +106,9 @@ fn a_signer_starts_on_every_store_and_does_not_pay_again() {
         assert_eq!((status, &receipt["state"]), (200, &json!("paid")), "{release:?}: {receipt}");
         let (_, event) = member.ask(&format!("GET /v1/events/{}", receipt["event"].as_str().unwrap()), "");
         assert_eq!(event["transaction"], paid["answer"]["transaction"], "{release:?}");
-        for field in OF_THE_REQUEST.into_iter().filter(|field| !paid["answer"][field].is_null()) {
+        for field in
+            OF_THE_REQUEST.into_iter().chain(OF_THE_LEDGER).filter(|field| !paid["answer"][field].is_null())
+        {
             assert_eq!(event[field], paid["answer"][field], "{release:?}: {field}");
         }
         let (_, group) = member.ask("GET /v1/group", "");

@@ -135,7 +135,7 @@ impl Client {
     }
 
     /// Repeats each request until a load balancer has passed it to this member. The other members see the request and
-    /// its token, but do not carry it out, unless their version is older than 0.2.0.
+    /// its token, but do not carry it out.
     pub fn for_member(self, name: &str) -> Self {
         Self { member: Some(name.to_owned()), ..self }
     }
@@ -189,7 +189,7 @@ impl Client {
         }
         let had_connection = self.connection.is_some();
         let response = match self.exchange(request).await {
-            Err(_) if had_connection => self.exchange(request).await,
+            Err(Error::Connection(_)) if had_connection => self.exchange(request).await,
             response => response,
         }?;
         let Some(url) = url.filter(|_| response.other_member().is_some()) else { return Ok(response) };

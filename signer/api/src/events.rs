@@ -98,11 +98,11 @@ pub struct EventAnswer {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub known: Option<bool>,
     /// True if this member has rejected a request with this id on arrival. Its audit log records the first 100 rejections
-    /// of each source per day. Absent while the payment is under way, once it is paid, and if `stops` is null.
+    /// of each source per day. Absent while the payment is under way, once it is paid, and while the member indexes its log.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub rejected: Option<bool>,
     /// Who has cancelled or vetoed the request, and why. Another member may know more. Empty once the request is paid.
-    /// Null if this member cannot tell now, for example while it indexes its audit log.
+    /// Null if this member cannot know, for example because it has learnt of a void only from the chain.
     pub stops: Option<Vec<RequestStop>>,
     /// The source of the request. Null if this member does not know it.
     pub source: Option<SourceName>,
@@ -256,7 +256,7 @@ impl EventAnswer {
             is_final: Some(is_final(view.state)),
             known: None,
             rejected: None,
-            stops: None,
+            stops: view.stops.map(|stops| stops.into_iter().map(RequestStop::from).collect()),
             source: view.source,
             id: view.id,
             amount_sompi: view.amount.map(Amount),
@@ -299,7 +299,7 @@ impl EventAnswer {
         self.known.unwrap_or(is_paid || has_request)
     }
 
-    /// The cancels and vetoes in `stops`, together with that in `denial`, which is all that an older member reports.
+    /// The cancels and vetoes in `stops`, together with that in `denial`, which may come from an imported history.
     pub fn all_stops(&self) -> Vec<RequestStop> {
         let mut stops = self.stops.clone().unwrap_or_default();
         let denied = self.denial.as_ref().and_then(|it| RequestStop::of_denial(&it.code, &it.actual));

@@ -54,6 +54,7 @@ pub use group::{GroupAnswer, Identity, MemberAnswer};
 pub use health::{CheckStatus, Health, HealthCheck};
 pub use history::{HistoryComplete, HistoryPage, HistoryQuery, HistoryUpload, ImportReceipt, RequestImport};
 pub use igra_core::{DenialCode, Reason, SessionState};
+pub use igra_core::{Stop, StopKind};
 pub use igra_events::{RequestJson, Submission, VerifyCode};
 pub use igra_tx::EventKey;
 pub use member::{Halt, Intervention, MemberState, Predecessor};
@@ -63,7 +64,7 @@ pub use provisional::{
     AccountDeposit, AccountDeposits, DepositsQuery, ProvisionalItem, ProvisionalPage, ProvisionalQuery,
 };
 pub use refusal::{ErrorCode, Refusal};
-pub use request_stops::{RequestStop, StopKind};
+pub use request_stops::RequestStop;
 pub use reserve::{Refill, RefillState, ReserveFunds, ReserveStatus};
 pub use rulings::{RulingReceipt, Stops};
 pub use values::{Amount, Open, Verbatim};

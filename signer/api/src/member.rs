@@ -2,7 +2,7 @@
 
 use igra_core::{
     Awaited, HaltCause, HistoryView, InterventionKind, PredecessorView, QuarantineView, SignedPolicyView,
-    StopView, SuccessorView, UnixSeconds,
+    Stop, StopKind, StopView, SuccessorView, UnixSeconds,
 };
 use igra_group::GroupId;
 use schemars::JsonSchema;
@@ -38,6 +38,8 @@ pub struct MemberState {
     pub signed_policy: Option<SignedPolicyView>,
     /// The guardians' freezes and vetoes that are in force at this member. Freezes come first.
     pub stops: Vec<StopView>,
+    /// Whether this member has a stop whose mark is not on the chain yet. A rollback of all volumes would undo it.
+    pub has_unmarked_stop: bool,
     /// The state of this member's payment history.
     #[schemars(with = "HistoryView")]
     pub history: Option<Open<HistoryView>>,
@@ -53,6 +55,9 @@ pub struct Halt {
     pub text: String,
     /// When the signer halted. Later reasons do not change this time.
     pub since: UnixSeconds,
+    /// The alarms, commands and holds that the halt consists of, the oldest first.
+    #[serde(default)]
+    pub stops: Vec<Open<Stop>>,
 }
 
 /// The permanent record of an admin command that overrode a safety check.
@@ -95,6 +100,11 @@ impl MemberState {
         self.quarantine.as_ref().and_then(Open::known).is_some_and(QuarantineView::needs_confirmation)
     }
 
+    /// Whether the member stays disconnected from the others, because its database is a copy.
+    pub fn is_copy(&self) -> bool {
+        self.quarantine.as_ref().and_then(Open::known).is_some_and(|quarantine| quarantine.copy)
+    }
+
     /// Whether the group has moved to its successor.
     pub fn has_moved(&self) -> bool {
         self.history().is_some_and(|history| history.moved)
@@ -111,9 +121,22 @@ impl MemberState {
     }
 }
 
-impl From<igra_core::Halt> for Halt {
-    fn from(igra_core::Halt { cause, text, since }: igra_core::Halt) -> Self {
-        Self { cause: Open::Known(cause), text, since }
+impl Halt {
+    pub fn new(igra_core::Halt { cause, text, since }: igra_core::Halt, stops: Vec<Stop>) -> Self {
+        Self { cause: Open::Known(cause), text, since, stops: stops.into_iter().map(Open::Known).collect() }
+    }
+
+    /// The value of `stops`, also for a member of version 0.4. A stop of an unknown kind counts as an alarm.
+    pub fn all_stops(&self) -> Vec<Stop> {
+        let (text, since) = (self.text.clone(), self.since);
+        let alarm = Stop { kind: StopKind::Alarm, by: None, reason: text.clone(), since, hash: None };
+        match self.cause.known() {
+            _ if !self.stops.is_empty() => {
+                self.stops.iter().map(|it| it.known().unwrap_or(&alarm).clone()).collect()
+            }
+            Some(&cause) => igra_core::Halt { cause, text, since }.stops_in_text(),
+            None => vec![alarm],
+        }
     }
 }
 

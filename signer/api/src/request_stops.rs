@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use igra_core::DenialCode;
+use igra_core::{DenialCode, Stop, StopKind, UnixSeconds};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -21,22 +21,10 @@ pub struct RequestStop {
     pub reason: String,
 }
 
-/// How a person has stopped a payment request.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "snake_case")]
-#[non_exhaustive]
-pub enum StopKind {
-    /// An administrator or the requester has cancelled the request.
-    Cancel,
-    /// A guardian has vetoed the request, and the policy has not lifted the veto.
-    Veto,
-}
-
 impl RequestStop {
     /// `recorded` is `NAME: REASON`, as the audit log has it.
     pub fn cancel(recorded: &str) -> Self {
-        let (by, reason) = recorded.split_once(": ").map_or((None, recorded), |(by, why)| (Some(by), why));
-        Self { kind: Open::Known(StopKind::Cancel), by: by.map(str::to_owned), reason: reason.to_owned() }
+        Stop::of_command(StopKind::Cancel, recorded, UnixSeconds(0)).into()
     }
 
     pub fn veto(by: &str, reason: &str) -> Self {
@@ -67,13 +55,19 @@ impl RequestStop {
     }
 }
 
+impl From<Stop> for RequestStop {
+    fn from(Stop { kind, by, reason, .. }: Stop) -> Self {
+        Self { kind: Open::Known(kind), by, reason }
+    }
+}
+
 /// For example `vetoed by cy ("forged invoice")`. It escapes nothing.
 impl fmt::Display for RequestStop {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self.kind.known() {
             Some(StopKind::Cancel) => "cancelled",
             Some(StopKind::Veto) => "vetoed",
-            None => "stopped",
+            _ => "stopped",
         })?;
         if let Some(by) = &self.by {
             write!(f, " by {by}")?;

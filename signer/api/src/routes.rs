@@ -87,6 +87,8 @@ routes! {
     RELEASE_QUARANTINE: POST "/v1/quarantine/release", With(Admin), AdminCommand, AdminRequest => GroupAnswer;
     /// Confirms that a new or restored database has all cancels, vetoes, freezes and the timelock
     CONFIRM_RECORDS: POST "/v1/quarantine/confirm", With(Admin), AdminCommand, AdminRequest => GroupAnswer;
+    /// Lets a copy of a database replace its original, and connect to the other members
+    REJOIN: POST "/v1/quarantine/rejoin", With(Admin), AdminCommand, AdminRequest => GroupAnswer;
     /// Declares that request ids were not paid in the lost payment history
     UNPAID: POST "/v1/unpaid", With(Admin), AdminCommand, UnpaidIds => GroupAnswer;
     /// Lists the group's payment history

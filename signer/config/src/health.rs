@@ -3,6 +3,8 @@
 
 use std::fmt;
 
+use serde::{Deserialize, Serialize};
+
 /// The only check while a starting signer waits for Vault to unwrap its keys. It fails.
 pub const KEYS: &str = "keys";
 /// The check of the Kaspa node.
@@ -25,6 +27,8 @@ pub const POLICY_HASH: &str = "hash";
 pub const ALARM: &str = "alarm";
 /// The check that fails while the signer is in quarantine.
 pub const QUARANTINE: &str = "quarantine";
+/// A detail of [`ALARM`] and [`QUARANTINE`]: the [`Remedy`], or null.
+pub const REMEDY: &str = "remedy";
 /// A detail of the check `successor`: whether the group has moved, and so makes no more payments.
 pub const MOVED: &str = "moved";
 /// The check that warns while the signer waits for the predecessor's funds.
@@ -45,6 +49,18 @@ pub const VAULT: &str = "vault";
 pub const TOKENS_REFUSED: &str = "the new tokens are refused, and the last good ones are in force";
 /// A part of the message of [`KASPA_NODE`] while the signer catches up. A colon and a [`ChainRead`] may follow.
 pub const BEING_READ: &str = "the chain it knows is being read";
+
+/// The command that a halt or a quarantine waits for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Remedy {
+    /// `igra recover` has halted the member, and has not finished.
+    Recover,
+    /// Another command has halted the member, and ends that halt by itself.
+    FinishCommand,
+    /// The database is a copy, which an administrator must let rejoin the group.
+    Rejoin,
+}
 
 /// How much a signer that catches up has read of the chain. It is shown as `42.5%`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -8,6 +8,7 @@ use crate::{
         clock::Clock,
         events::Events,
         gaps::Gaps,
+        marks::Marks,
         outbox::Outbox,
         peers::Peers,
         policy::PolicyInForce,
@@ -34,6 +35,7 @@ pub struct Coordinator<R: Rules = Strict> {
     pub(crate) gaps: Gaps,
     pub(crate) proposals: Proposals,
     pub(crate) signing_records: SigningRecords,
+    pub(crate) marks: Marks,
     pub(crate) outbox: Outbox,
     pub(crate) peers: Peers,
     pub(crate) readiness: Readiness,
@@ -49,6 +51,7 @@ impl<R: Rules> Coordinator<R> {
         let is_tick = matches!(input, Input::Tick);
         let ignored = self.dispatch_input(input).err();
         self.advance(is_tick);
+        self.record_new_stops();
         self.write_audit();
         self.out.finish(ignored)
     }
@@ -76,6 +79,7 @@ impl<R: Rules> Coordinator<R> {
             }
             Input::ProvenByBoth { from, event } => self.on_proven_by_both(from, event)?,
             Input::Ruling(ruling) => self.on_ruling(ruling)?,
+            Input::MarkKey(key) => self.on_mark_key(key),
             Input::SourceNames(names) => self.on_source_names(names),
             Input::Drawn(random) => self.on_drawn(random)?,
             Input::DiskNearlyFull(is_full) => self.peers.own_health.note_disk(is_full),
@@ -84,13 +88,14 @@ impl<R: Rules> Coordinator<R> {
             Input::Tick | Input::BlockTime { .. } => {}
             // Admin commands.
             Input::Halt { reason } => {
-                self.readiness.halt_by_command(reason, self.setup.now.utc, &mut self.out)?
+                self.readiness.halt_by_command(&reason, self.setup.now.utc, &mut self.out)?
             }
             Input::ClearHalt { reason, read } => self.on_clear_halt(reason, read.as_deref())?,
             Input::Cancel { event, by } => self.on_cancel(event, by).map(|()| self.send_cancel(event))?,
             Input::Forbid { event, by } => self.on_forbid(event, by).map(|()| self.send_cancel(event))?,
             Input::ReleaseQuarantine { reason } => self.on_release(reason)?,
             Input::ConfirmRecords { reason } => self.on_confirm_records(reason)?,
+            Input::Rejoin { reason } => self.on_rejoin(reason),
             Input::ClosedElsewhere { closed, reason } => self.on_closed_elsewhere(closed, reason)?,
             Input::PredecessorEnded { ended, reason } => {
                 self.on_past_events(ended.into_iter().map(Into::into).collect(), reason)
@@ -123,6 +128,9 @@ impl<R: Rules> Coordinator<R> {
         if is_tick && self.events.announce_by.is_some_and(|by| by <= self.setup.now.monotonic) {
             self.announce_rest();
         }
+        if is_tick {
+            self.read_stops_from_log();
+        }
         self.end_timelock_due();
         self.events.follow_reserves(&self.policy.present_reserves);
         self.finalise();
@@ -153,7 +161,7 @@ impl<R: Rules> Coordinator<R> {
         let has_finals =
             self.chain.has_more_unseen || self.chain.next_final(self.setup.final_depth()).is_some();
         let deadlines = [
-            (has_finals || !self.turns.to_recheck.is_idle()).then_some(now),
+            (has_finals || self.audit.has_unread_stops() || !self.turns.to_recheck.is_idle()).then_some(now),
             self.turns.to_recheck.deadline(),
             self.events.announce_by,
             self.facts().has_to_catch_up().then_some(self.peers.catch_up.next),
@@ -192,10 +200,12 @@ impl<R: Rules> Coordinator<R> {
             gaps: &self.gaps,
             proposals: &self.proposals,
             signing_records: &self.signing_records,
+            marks: &self.marks,
             outbox: &self.outbox,
             peers: &self.peers,
             readiness: &self.readiness,
             turns: &self.turns,
+            audit: &self.audit,
         }
     }
 }

@@ -10,6 +10,7 @@ use crate::{
         clock::Clock,
         events::{Events, unloaded::UnloadedEvents},
         gaps::Gaps,
+        marks::{Marks, is_mark},
         outbox::Outbox,
         peers::Peers,
         policy::PolicyInForce,
@@ -80,12 +81,13 @@ impl<R: Rules> Coordinator<R> {
             gaps: Gaps::restore(records, &mut out),
             proposals: Proposals::default(),
             signing_records: SigningRecords::default(),
+            marks: Marks::restore(records.mark),
             outbox: Outbox::default(),
             peers: Peers::restore(take(&mut records.equivocations)),
             readiness: Readiness::restore(records, &setup, &mut out),
             turns: Turns::default(),
             clock: Clock::default(),
-            audit: Audit::restore(records.audit, take(&mut records.refusals), take(&mut records.peer_logs)),
+            audit: Audit::restore(records),
             setup,
             out,
             archive,
@@ -156,7 +158,7 @@ impl<R: Rules> Coordinator<R> {
                 continue;
             }
             let fee = self.facts().capped_fee(body);
-            self.signing_records.count_fee(approval, fee);
+            self.signing_records.count_fee(approval, fee, is_mark(body));
             if !self.facts().accepted(&body.transaction_id()).is_some_and(|record| record.is_final) {
                 live.insert(approval.proposal);
             }

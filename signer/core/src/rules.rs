@@ -57,8 +57,10 @@ pub enum Rule {
     Withheld,
     /// Members share their cancels, vetoes and freezes, and after a database loss a member waits to receive them.
     StopsShared,
-    /// A veto or freeze stays in force when its guardian's key is replaced.
+    /// A veto or freeze stays in force when its guardian is removed or gets a new key.
     GuardianName,
+    /// A member that finds an unknown mark of its own on the chain enters quarantine.
+    Marks,
     /// Payments that a signer learns from its peers' payment history count against the spending limits.
     HistoryAmounts,
     /// A signer trusts its wall clock only while the clock agrees with the timestamps of new blocks.

@@ -7,7 +7,7 @@ use igra_tx::Script;
 
 use crate::{
     rules::{Rule, Rules},
-    values::{Millis, Now, Timing},
+    values::{Millis, Now, Timing, UnixSeconds},
 };
 
 // Far more than the fee for one input.
@@ -15,19 +15,21 @@ const AMPLE_FEE: Sompi = Sompi(SOMPI_PER_KAS / 10);
 // The retry interval stops doubling after this many attempts.
 const MAX_DOUBLINGS: u32 = 16;
 
-/// Only `now` changes, with each input.
+/// Only `now` and `latest` change, with each input.
 pub(crate) struct Setup<R> {
     pub group: Group,
     pub me: MemberIndex,
     pub config: ConfigDigest,
     pub timing: Timing,
     pub now: Now,
+    /// The latest time that the wall clock or the chain shows.
+    pub latest: UnixSeconds,
     rules: PhantomData<R>,
 }
 
 impl<R: Rules> Setup<R> {
     pub(crate) fn new(group: Group, me: MemberIndex, timing: Timing, now: Now) -> Self {
-        Self { config: group.config_digest(), group, me, timing, now, rules: PhantomData }
+        Self { config: group.config_digest(), group, me, timing, now, latest: now.utc, rules: PhantomData }
     }
 
     /// n, the number of members.

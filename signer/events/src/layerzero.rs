@@ -59,6 +59,11 @@ pub(crate) struct Packet<'a> {
     message: &'a [u8],
 }
 
+/// The event key of the packet with this GUID.
+pub fn event_key(network: Network, guid: &[u8; 32]) -> EventKey {
+    EventKey::derive(network, "layerzero", "", guid)
+}
+
 impl Delivery {
     /// Only the member that receives the delivery checks expiry. An attestation then stays valid, as on other chains.
     pub(crate) fn refuse_expired(&self, now: UnixSeconds) -> Result<(), VerifyError> {
@@ -133,7 +138,7 @@ impl<'a> Packet<'a> {
                 "{optional} optional verifiers attest this packet, but optionalThreshold is {needed}"
             )));
         }
-        let event = EventKey::derive(network, "layerzero", "", &self.guid.0);
+        let event = event_key(network, &self.guid.0);
         Ok(transfer::oft(self.message, source.decimals)?.payment(event))
     }
 

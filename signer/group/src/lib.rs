@@ -57,5 +57,5 @@ pub use predecessor::Predecessor;
 pub use reserve::{ReserveRecovery, ReserveRule};
 pub use restrictions::{Above, Restrictions};
 pub use threshold::{MAX_MEMBERS, Quorum, Threshold, ThresholdError};
-pub use version::{UPGRADE_FIRST, is_too_old};
+pub use version::{UPGRADE_FIRST, is_previous_release, is_too_old};
 pub use wallet::{Wallet, WalletError};

@@ -1,6 +1,8 @@
 //! Decides which releases work together in one group.
 
-/// Releases that are older than the one before this one, by the start of their versions.
+/// The start of the versions of the release before this one.
+const PREVIOUS: &str = "0.4.";
+/// The same for the releases before that.
 const TOO_OLD: [&str; 3] = ["0.1.", "0.2.", "0.3."];
 
 /// What to do about a member for which [`is_too_old`] holds.
@@ -8,9 +10,17 @@ pub const UPGRADE_FIRST: &str = "upgrade to 0.4 first, or suspend the group and 
 
 /// Whether a member of this version cannot work in one group with a member of the present release.
 pub fn is_too_old(version: &str) -> bool {
-    // The test of an upgrade builds version 0.3.0 as `0.0.0-was-0.3.0`.
-    let release = version.trim_start_matches("0.0.0-was-");
-    TOO_OLD.iter().any(|start| release.starts_with(start))
+    TOO_OLD.iter().any(|start| release(version).starts_with(start))
+}
+
+/// Whether this is a version of the release before the present one.
+pub fn is_previous_release(version: &str) -> bool {
+    release(version).starts_with(PREVIOUS)
+}
+
+/// The test of an upgrade builds version 0.4.0 as `0.0.0-was-0.4.0`.
+fn release(version: &str) -> &str {
+    version.trim_start_matches("0.0.0-was-")
 }
 
 #[cfg(test)]

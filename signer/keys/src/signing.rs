@@ -11,6 +11,7 @@ use secp256k1::{Keypair, Message, SECP256K1};
 use crate::{KeyError, Secret, WrongMember, read_password, source};
 
 const STAMP_TAG: &str = "igra.dev 2026 stamp of a confirmation v1";
+const MARK_KEY_TAG: &str = "igra.dev 2026 key of the marks v1";
 
 /// A member's signing key: BIP-340 over secp256k1. It cannot be printed, copied or serialised, which a test checks.
 pub struct SigningKey {
@@ -68,6 +69,11 @@ impl SigningKey {
     pub fn stamp(&self) -> Option<Digest> {
         let signature = self.approve(&tagged_hash(STAMP_TAG, &self.owners?.0));
         Some(Digest(tagged_hash(STAMP_TAG, &signature)))
+    }
+
+    /// The secret with which this member recognises its own marks on the chain. It says nothing of the signing key.
+    pub fn mark_key(&self) -> Digest {
+        Digest(tagged_hash(MARK_KEY_TAG, &self.approve(&tagged_hash(MARK_KEY_TAG, &[]))))
     }
 
     /// The x-only public key. In BIP-340 it stands for the point with even y, and signing adjusts the secret to match.

@@ -3,43 +3,39 @@
 use std::time::Duration;
 
 use igra_api::{EventAnswer, RequestStop};
-use igra_core::SessionState;
+use igra_core::{SessionState, SessionView};
 use igra_tx::EventKey;
 use tokio::time::timeout;
 
 use super::{Api, ledger::read_ledger};
-use crate::ledger::Objections;
 
 /// The time limit for the ledger lookup, so that the response to a cancel does not wait for all other readers.
 const WITHIN: Duration = Duration::from_secs(2);
 
-/// The cancels, vetoes and rejection of each request. None, not an error, if the ledger is unavailable.
-pub(super) async fn objections(api: &Api, events: Vec<EventKey>) -> Option<Vec<Objections>> {
+/// Whether this member has rejected each request on arrival. None, not an error, if the ledger is unavailable.
+pub(super) async fn rejections(api: &Api, events: Vec<EventKey>) -> Option<Vec<bool>> {
     if events.is_empty() {
         return Some(Vec::new());
     }
     let ledger = api.handle.ledger()?;
-    timeout(WITHIN, read_ledger(&ledger, move |ledger| ledger.objections(&events))).await.ok()?.ok()?
+    timeout(WITHIN, read_ledger(&ledger, move |ledger| ledger.rejections(&events))).await.ok()?.ok()?
 }
 
-/// Adds cancels and vetoes to the responses. Clients poll the payments in progress, so those are not looked up.
+/// Adds the rejections to the responses. Clients poll the payments in progress, so those are not looked up.
 pub(super) async fn add(api: &Api, answers: &mut [EventAnswer]) {
-    let mut unpaid = Vec::new();
-    for answer in answers {
-        let has_ended = matches!(answer.state, SessionState::Expired | SessionState::Void);
-        if has_ended || answer.denial.is_some() || answer.is_voiding() {
-            unpaid.push(answer);
-        } else {
-            answer.stops = Some(Vec::new());
-        }
+    let has_ended = |answer: &EventAnswer| matches!(answer.state, SessionState::Expired | SessionState::Void);
+    let unpaid = Vec::from_iter(
+        answers.iter_mut().filter(|it| has_ended(it) || it.denial.is_some() || it.is_voiding()),
+    );
+    let found = rejections(api, unpaid.iter().map(|answer| answer.event).collect()).await;
+    for (answer, is_rejected) in unpaid.into_iter().zip(found.unwrap_or_default()) {
+        answer.rejected = Some(is_rejected);
     }
-    let events = Vec::from_iter(unpaid.iter().map(|answer| answer.event));
-    let found = objections(api, events).await.unwrap_or_default();
-    for (answer, Objections { stops, is_rejected }) in unpaid.into_iter().zip(found) {
-        (answer.stops, answer.rejected) = (Some(stops), Some(is_rejected));
-        // A cancel from an imported history is not in this member's audit log.
-        answer.stops = Some(answer.all_stops());
-    }
+}
+
+/// The cancels and vetoes that the core knows of a request.
+pub(super) fn of(view: &SessionView) -> Vec<RequestStop> {
+    view.stops.iter().flatten().cloned().map(RequestStop::from).collect()
 }
 
 /// A sentence for each cancel or veto, each followed by a space.

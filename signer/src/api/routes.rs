@@ -84,6 +84,7 @@ pub fn router() -> Router<Shared> {
         serve(routes::HALT, admin_commands::halt),
         serve(routes::CLEAR_HALT, admin_commands::clear_halt),
         serve(routes::RELEASE_QUARANTINE, admin_commands::release_quarantine),
+        serve(routes::REJOIN, admin_commands::rejoin),
         serve(routes::CONFIRM_RECORDS, admin_commands::confirm_records),
         serve(routes::UNPAID, unpaid::declare),
         serve(routes::HISTORY, history::history),

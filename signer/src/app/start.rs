@@ -4,7 +4,7 @@ use std::{collections::VecDeque, future::Future, sync::Arc, time::Duration};
 
 use igra_api::Capacity;
 use igra_config::Config;
-use igra_core::{Coordinator, Input, Millis, Records, SourceName, Step, StoreWarnings, Timing, UnixSeconds};
+use igra_core::{Coordinator, Input, Millis, Records, SourceName, Step, Timing, UnixSeconds};
 use igra_group::{Group, MemberIndex};
 use tokio::{sync::watch, task::spawn_blocking, time::timeout};
 
@@ -252,6 +252,9 @@ async fn assemble(
     serving.open_api(&config, api, tls)?;
 
     let signed = rules.signed.is_some().then(|| rules.input(&signing_key));
+    let reason = "the backup was restored in place of the database".to_owned();
+    let rejoin = store.replaces_original().then_some(Input::Rejoin { reason });
+    let always = [Input::SourceNames(source_names), Input::MarkKey(signing_key.mark_key())];
     let (clock, timing, warnings) = (Clock::new(), timing(&config), store.warnings());
     let (coordinator, step) =
         Coordinator::restore(group.clone(), me, rules.policy, timing, records, warnings, clock.now());
@@ -269,7 +272,6 @@ async fn assemble(
     };
     let mut signer = Signer {
         last_backup: LastBackup::read(&config.data_dir, &metrics),
-        has_store_warnings: warnings != StoreWarnings::default() || store.is_behind(),
         coordinator,
         store,
         performer,
@@ -293,7 +295,7 @@ async fn assemble(
         logged_keys: Default::default(),
         next_inputs: VecDeque::new(),
     };
-    first_turn(&mut signer, step, signed.into_iter().chain([Input::SourceNames(source_names)])).await?;
+    first_turn(&mut signer, step, signed.into_iter().chain(always).chain(rejoin)).await?;
     tracing::info!(member = config.member, epoch, "the signer runs");
     health.begin(signer.heartbeat.clone(), move || checks.clone().run());
     Ok(Started { signer, arrivals, handle, chain, gossip, serving, tasks })
@@ -321,6 +323,7 @@ async fn first_turn(
         let _ = signer.input(input, &mut turn);
     }
     signer.finish(turn).await?;
+    signer.store.forget_signs()?;
     let view = signer.coordinator.view();
     signer.show_health(&view);
     Ok(())

@@ -63,12 +63,13 @@ paid. If you are wrong, the payment is never made.";
 
 pub const QUARANTINE_EXAMPLES: &str = "Examples:
   igra-signer quarantine status
+  igra-signer quarantine rejoin --reason \"anna: moved to the new host, and wiped the old one\"
   igra-signer quarantine confirm --reason \"anna: the freeze and both cancels are repeated\"
   igra-signer quarantine release --reason \"the data volume is intact and was only renamed\"
 
-A quarantine ends automatically when the group has swept its UTXOs. If too few members have kept their databases, it
-also needs `igra recover` or `confirm`. After `confirm`, the group pays what was halted, cancelled, vetoed, frozen or
-under a timelock, unless you have repeated that.
+A quarantine ends automatically when the group has swept its UTXOs. A copy of a database first needs `rejoin`. If too few
+members have kept their databases, the quarantine also needs `igra recover` or `confirm`. After `confirm`, the group
+pays what was halted, cancelled, vetoed, frozen or under a timelock, unless you have repeated that.
 
 `release` does the same, and skips the sweep too. Use it only if all members are waiting for `history`, or if the signer
 has lost no signing records. Otherwise the group may pay a request twice.
@@ -79,8 +80,13 @@ paid. `igra-signer unpaid` releases held requests.";
 const RESTORE_STOP_EXAMPLES: &str = "Examples:
   igra-signer quarantine restore-stop --by anna \"$(cat ruling.json)\"
 
-A signer with a new database cannot tell whose a replaced key was, so it rejects the vetoes and freezes that this key
+A signer with a new database cannot tell whose a removed key was, so it rejects the vetoes and freezes that this key
 signed. Run this command on each member to put one in force again. `igra recover` does so for those in the backup.";
+
+const IS_COPY: &str = "\
+This signer's database is a copy, so the signer signs nothing and does not connect to the other members.
+- If this is a restore drill, and the original still runs, the drill has succeeded: stop this signer.
+- If the original will never run again, run `igra-signer quarantine rejoin --reason TEXT`.";
 
 const NEEDS_CONFIRMATION: &str = "\
 This signer's database is new or restored, and too few other members show that they have kept theirs. The group may have
@@ -122,6 +128,9 @@ pub enum Quarantine {
     /// Shows whether the signer is quarantined, why, and the progress of the recovery sweep.
     #[command(after_help = QUARANTINE_EXAMPLES)]
     Status(Status),
+    /// Lets a copy of a database replace its original, which must never run again.
+    #[command(after_help = QUARANTINE_EXAMPLES)]
+    Rejoin(AdminCommand),
     /// Confirms that the cancels, vetoes and freezes which the database has lost were repeated, or are no longer needed.
     #[command(after_help = QUARANTINE_EXAMPLES)]
     Confirm(AdminCommand),
@@ -194,7 +203,9 @@ impl Quarantine {
                 let group = target.connect().await?.group().await?;
                 show(&part(&group.json, &fields), output)?;
                 let quarantine = group.typed.quarantine.as_ref().and_then(Open::known);
-                if group.typed.needs_confirmation() {
+                if group.typed.is_copy() {
+                    eprintln!("\n{IS_COPY}");
+                } else if group.typed.needs_confirmation() {
                     eprintln!("\n{NEEDS_CONFIRMATION}");
                 } else if quarantine.is_some_and(|quarantine| quarantine.missing.contains(&Missing::History))
                 {
@@ -203,6 +214,7 @@ impl Quarantine {
                 advise_on_lost_history(&group.typed);
                 Ok(())
             }
+            Self::Rejoin(order) => order.send(routes::REJOIN, &fields).await,
             Self::Confirm(order) => order.send(routes::CONFIRM_RECORDS, &fields).await,
             Self::RestoreStop(RestoreStop { target, by, ruling, output }) => {
                 let ruling = serde_json::from_str(&ruling).context("could not parse the veto or freeze")?;

@@ -2,15 +2,15 @@
 
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
-use futures::future::BoxFuture;
+use futures::future::{BoxFuture, OptionFuture};
 use igra_group::MemberIndex;
 use iroh::{
     Endpoint, EndpointId,
-    endpoint::{Connection, ReadToEndError, RecvStream, VarInt},
+    endpoint::{Connection, ReadToEndError, RecvStream, SendStream, VarInt},
     protocol::{AcceptError, ProtocolHandler},
 };
 use tokio::{
-    sync::mpsc,
+    sync::{mpsc, watch},
     task::JoinSet,
     time::{sleep, timeout},
 };
@@ -37,10 +37,19 @@ const REFRESH: Duration = Duration::from_secs(30);
 
 #[derive(Clone)]
 pub(super) struct Common {
+    pub(super) is_online: watch::Receiver<bool>,
     pub(super) me: MemberIndex,
     pub(super) endpoint: Endpoint,
     pub(super) filter: Arc<Filter>,
     pub(super) presence: mpsc::Sender<Change>,
+}
+
+/// A message on its way to a peer.
+#[derive(Clone)]
+pub(super) struct Outgoing {
+    pub(super) envelope: Arc<[u8]>,
+    /// Changes when the message must not arrive any more. None for a message without signatures.
+    pub(super) recall: Option<watch::Receiver<()>>,
 }
 
 /// The task that maintains the connections to one peer.
@@ -48,12 +57,14 @@ pub(super) struct Link {
     member: MemberIndex,
     addresses: Addresses,
     common: Common,
-    outgoing: mpsc::Receiver<Arc<[u8]>>,
+    outgoing: mpsc::Receiver<Outgoing>,
     accepted: mpsc::Receiver<Connection>,
     /// The newest connection is used for sending. All connections are read.
     connections: Vec<Connection>,
     /// One for each connection. It ends with the connection.
     readers: JoinSet<usize>,
+    /// One for each message with signatures whose arrival the peer has not acknowledged.
+    in_flight: JoinSet<()>,
 }
 
 impl Link {
@@ -61,15 +72,22 @@ impl Link {
         member: MemberIndex,
         addresses: Addresses,
         common: Common,
-    ) -> (Self, mpsc::Sender<Arc<[u8]>>, mpsc::Sender<Connection>) {
+    ) -> (Self, mpsc::Sender<Outgoing>, mpsc::Sender<Connection>) {
         let (send, outgoing) = mpsc::channel(QUEUE);
         let (accept, accepted) = mpsc::channel(MAX_CONNECTIONS);
-        let (connections, readers) = (Vec::new(), JoinSet::new());
-        (Self { member, addresses, common, outgoing, accepted, connections, readers }, send, accept)
+        let (connections, readers, in_flight) = (Vec::new(), JoinSet::new(), JoinSet::new());
+        (
+            Self { member, addresses, common, outgoing, accepted, connections, readers, in_flight },
+            send,
+            accept,
+        )
     }
 
     /// Runs until the senders are gone or the task is aborted.
     pub(super) async fn run(mut self) {
+        if self.common.is_online.wait_for(|is_online| *is_online).await.is_err() {
+            return;
+        }
         let mut failures = 0;
         let mut dialling = self.dial(self.first_wait());
         let mut refreshing = self.refresh();
@@ -93,8 +111,9 @@ impl Link {
                 }
                 message = self.outgoing.recv(), if !alone => {
                     let Some(message) = message else { return };
-                    self.deliver(&message).await;
+                    self.deliver(message).await;
                 }
+                Some(_) = self.in_flight.join_next() => {}
                 () = &mut refreshing => refreshing = self.refresh(),
             }
         }
@@ -159,10 +178,14 @@ impl Link {
 
     /// Sends a message on the newest connection that accepts it, and closes the connections that fail. It does not wait
     /// for delivery, because the core's catch-up replaces lost messages.
-    async fn deliver(&mut self, message: &[u8]) {
+    async fn deliver(&mut self, Outgoing { envelope, mut recall }: Outgoing) {
         while let Some(connection) = self.connections.last() {
-            if timeout(SEND_TIMEOUT, send(connection, message)).await == Ok(true) {
-                return;
+            match timeout(SEND_TIMEOUT, send(connection, &envelope, &mut recall)).await {
+                Ok(Sent::Written(stream)) => {
+                    return drop(recall.map(|recall| self.in_flight.spawn(await_arrival(stream, recall))));
+                }
+                Ok(Sent::Recalled) => return,
+                Ok(Sent::Failed) | Err(_) => {}
             }
             connection.close(VarInt::from_u32(0), b"does not take messages");
             self.connections.pop();
@@ -176,10 +199,41 @@ fn wait_after(failures: u32) -> Duration {
     longest.min(first * 2u32.saturating_pow(failures.min(16)))
 }
 
-/// Returns whether the message was written to a new stream.
-async fn send(connection: &Connection, message: &[u8]) -> bool {
-    let Ok(mut stream) = connection.open_uni().await else { return false };
-    stream.write_all(message).await.is_ok() && stream.finish().is_ok()
+enum Sent {
+    Written(SendStream),
+    Recalled,
+    Failed,
+}
+
+/// Writes the message to a new stream.
+async fn send(connection: &Connection, message: &[u8], recall: &mut Option<watch::Receiver<()>>) -> Sent {
+    let Ok(mut stream) = connection.open_uni().await else { return Sent::Failed };
+    let is_written = tokio::select! {
+        biased;
+        Some(_) = OptionFuture::from(recall.as_mut().map(watch::Receiver::changed)) => None,
+        written = stream.write_all(message) => Some(written.is_ok()),
+    };
+    match is_written {
+        Some(true) if stream.finish().is_ok() => Sent::Written(stream),
+        Some(_) => Sent::Failed,
+        None => {
+            abandon(stream);
+            Sent::Recalled
+        }
+    }
+}
+
+/// QUIC repeats a message until the peer acknowledges it, which may be long after a stop if the network is down.
+async fn await_arrival(stream: SendStream, mut recall: watch::Receiver<()>) {
+    tokio::select! {
+        _ = stream.stopped() => {}
+        _ = recall.changed() => abandon(stream),
+    }
+}
+
+fn abandon(mut stream: SendStream) {
+    // This fails only if the stream is closed already.
+    let _ = stream.reset(VarInt::from_u32(0));
 }
 
 /// Reads messages one after the other until the connection ends. Returns the connection's id.

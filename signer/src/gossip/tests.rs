@@ -71,6 +71,7 @@ async fn start(me: u8, settings: Settings, places: &Places) -> TestMember {
     let (sender, inputs) = mpsc::channel(1_024);
     let metrics = GossipMetrics::default();
     let gossip = Gossip::spawn(settings, &secret(me), sender, metrics.clone()).await.unwrap();
+    gossip.handle().go_online();
     places.lock().insert(format!("member-{me}"), gossip.local_addresses()[0]);
     TestMember { gossip, inputs, metrics }
 }

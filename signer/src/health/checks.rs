@@ -6,10 +6,11 @@ use futures::join;
 use igra_api::ReserveStatus;
 use igra_config::health::{
     ABLE, ALARM, BALANCE, DELAYED_UNTIL, FROZEN, GOSSIP, HISTORY, KASPA_NODE, LAG, MOVED, OWNERS, POLICY,
-    POLICY_HASH, PREDECESSOR, QUARANTINE, REACHED, RESERVE,
+    POLICY_HASH, PREDECESSOR, QUARANTINE, REACHED, REMEDY, RESERVE, Remedy,
 };
 use igra_core::SignedPolicyView;
 use igra_group::Group;
+use serde_json::json;
 use tokio::{
     sync::Mutex,
     task::JoinHandle,
@@ -108,7 +109,12 @@ impl Checks {
         ] {
             let verdict = trouble.map_or((CheckStatus::Pass, if_none.to_owned()), |text| (status, text));
             let check = Check::timed(name, async { verdict }).await;
-            checks.push(if name == "successor" { check.with(MOVED, known.has_moved) } else { check });
+            checks.push(match name {
+                ALARM => check.with(REMEDY, json!(known.halt_remedy)),
+                QUARANTINE => check.with(REMEDY, json!(known.is_copy.then_some(Remedy::Rejoin))),
+                "successor" => check.with(MOVED, known.has_moved),
+                _ => check,
+            });
         }
         checks.extend([
             Check::timed(POLICY, async { as_in_file(&self.policy) })

@@ -2,6 +2,8 @@
 
 use std::sync::{Arc, Mutex, MutexGuard};
 
+use igra_api::HealthCheck;
+use igra_config::health::Remedy;
 use igra_core::{
     Awaited, GroupView, HighFeeRate, Missing, PredecessorView, QuarantineView, SignedPolicyView,
     SuccessorView, Trouble,
@@ -14,9 +16,14 @@ pub(crate) struct LoopHealth(Arc<Mutex<LoopSnapshot>>);
 const STRANDED: &str = "the group has moved, but its policy names no successor, so deposits stay at the old \
                         address: add the successor to the policy again, and run igra move";
 
+const IS_COPY: &str = "an administrator, because its database is a copy. If the original will never run again, \
+                       run igra-signer quarantine rejoin";
+
 #[derive(Clone, Default)]
 pub(crate) struct LoopSnapshot {
     pub(crate) halt: Option<String>,
+    pub(crate) halt_remedy: Option<Remedy>,
+    pub(crate) is_copy: bool,
     /// Why the signer is quarantined and what it waits for, if it is.
     pub(crate) quarantine: Option<String>,
     /// Whether the group may need a recovery, which comes before any other command.
@@ -63,6 +70,8 @@ impl LoopHealth {
             view.freezes().next().map(|stop| format!("{stop}; it ends when the policy lifts {}", stop.hash));
         *self.known() = LoopSnapshot {
             halt: view.halt.as_ref().map(|halt| format!("halted ({}): {}", halt.cause.as_str(), halt.text)),
+            halt_remedy: HealthCheck::remedy_for(&view.halt_stops),
+            is_copy: view.quarantine.as_ref().is_some_and(|quarantine| quarantine.copy),
             quarantine: view.quarantine.as_ref().map(describe_quarantine),
             needs_confirmation: view.quarantine.as_ref().is_some_and(QuarantineView::needs_confirmation),
             successor: successor.or_else(|| is_stranded.then(|| STRANDED.to_owned())),
@@ -99,7 +108,9 @@ fn too_old(view: &GroupView) -> Option<String> {
 fn describe_quarantine(view: &QuarantineView) -> String {
     let causes: Vec<&str> = view.causes.iter().map(|cause| cause.as_str()).collect();
     let missing: Vec<String> = view.missing.iter().map(waits_for).collect();
-    let missing = if missing.is_empty() {
+    let missing = if view.copy {
+        IS_COPY.to_owned()
+    } else if missing.is_empty() {
         "the next response from its Kaspa node".to_owned()
     } else {
         missing.join(", ")
@@ -185,6 +196,7 @@ mod tests {
             causes: [QuarantineCause::Backup, QuarantineCause::StoreEmpty].into(),
             since: UnixSeconds(5),
             tag: None,
+            copy: false,
             missing,
         };
         let told_of = describe_quarantine(&view(vec![Missing::Tag, Missing::Coins { unswept: 2, of: 3 }]));

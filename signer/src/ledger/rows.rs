@@ -26,8 +26,8 @@ pub(super) const SPAN: &[u8] = b"=recent";
 /// The scripts of all reserves that a policy has had.
 pub(super) const RESERVES: &[u8] = b"=reserves";
 pub(super) const STATE: &[u8] = b"=state";
-/// The position of [`super::objections`] in the log, and the vetoes that are lifted there.
-pub(super) const STOPS_INDEXED: &[u8] = b"=stops";
+/// The position of [`super::rejections`] in the log.
+pub(super) const REJECTIONS_INDEXED: &[u8] = b"=stops";
 /// The [`BlockTime`] up to which blocks could not be read, when reading the chain last restarted.
 pub(super) const UNREAD: &[u8] = b"=unread";
 /// By the script of a deposit address and the number of the log's entry: the id of a forward.
@@ -54,8 +54,8 @@ pub(super) const TICK: u8 = b'k';
 const TAKEN: u8 = b't';
 /// By transaction: the [`StoredVia`] of a deposit.
 const VIA: u8 = b'v';
-/// By event key and slot: the number of the audit entry with a cancel, a veto or a rejection. See [`super::objections`].
-const OBJECTION: u8 = b'x';
+/// By event key: the number of the audit entry with a rejection. See [`super::rejections`].
+const REJECTION: u8 = b'x';
 
 /// A transaction's position in the ledger. It is the same at every member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -179,8 +179,8 @@ pub(super) fn deposits_by(transaction: &TransactionId) -> Vec<u8> {
     [&[ORIGIN], transaction.as_bytes().as_slice()].concat()
 }
 
-pub(super) fn objections_to(event: &EventKey) -> Vec<u8> {
-    [&[OBJECTION], event.as_bytes().as_slice()].concat()
+pub(super) fn rejection(event: &EventKey) -> Vec<u8> {
+    key_at(&[&[REJECTION], event.as_bytes().as_slice()].concat(), 0)
 }
 
 pub(super) fn queued(place: LedgerPosition, time: u64) -> LedgerChange {

@@ -85,7 +85,7 @@ impl LedgerWriter {
         }
         self.write(draft)?;
         self.queued_from = self.queued_from.max(left.unwrap_or(LedgerPosition::after(through)));
-        let is_indexing = self.ledger.index_deposits()? | self.ledger.index_objections()?;
+        let is_indexing = self.ledger.index_deposits()? | self.ledger.index_rejections()?;
         Ok(is_indexing || left.is_some() || through < progress.through)
     }
 

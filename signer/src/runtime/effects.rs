@@ -36,6 +36,9 @@ impl Performer {
     /// Performs effects in order. Immediate results go into `next_inputs`, as inputs for the next turn.
     pub(crate) fn perform(&self, effects: Vec<Effect>, next_inputs: &mut VecDeque<Input>) {
         for effect in effects {
+            if effect.recalls_signatures() {
+                self.gossip.recall_signatures();
+            }
             match effect {
                 Effect::Send { to, kind, epoch, sequence, body } => {
                     let Some(envelope) = self.envelope(kind, (epoch, sequence), &body) else { continue };

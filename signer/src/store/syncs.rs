@@ -19,7 +19,7 @@ use super::{Db, StoreError};
 
 /// The file with the number of the last synced write.
 pub(super) const SYNCED: &str = "SYNCED";
-/// A file of this name marks a database that has lost synced writes. It stays until the quarantine is over.
+/// A file of this name marks a database that has lost synced writes. It stays until the quarantine is on disk.
 pub(super) const BEHIND_MARKER: &str = "BEHIND";
 /// The key of the number, in the default column family.
 const NUMBER_KEY: &[u8] = b"syncs";
@@ -102,7 +102,7 @@ fn decode(bytes: &[u8]) -> Option<u64> {
 }
 
 /// Makes or replaces a file. It is on the disk when this returns, and a crash leaves the old file or the new one.
-fn create(dir: &Path, name: &str, bytes: &[u8]) -> Result<File, StoreError> {
+pub(super) fn create(dir: &Path, name: &str, bytes: &[u8]) -> Result<File, StoreError> {
     let (path, unfinished) = (dir.join(name), dir.join(format!("{name}.new")));
     let created = File::create(&unfinished).and_then(|file| {
         file.write_all_at(bytes, 0)?;

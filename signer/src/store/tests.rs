@@ -150,6 +150,23 @@ fn another_volume_is_a_warning_at_every_start_until_it_is_cleared() {
 }
 
 #[test]
+fn a_copy_of_the_files_is_a_warning_until_it_is_cleared_and_a_renamed_directory_is_none() {
+    let folder = tempfile::tempdir().unwrap();
+    let [original, copy, renamed] = ["original", "copy", "renamed"].map(|name| folder.path().join(name));
+    let is_copy = |dir: &std::path::Path| Store::open(dir, &identity()).unwrap().warnings().other_volume;
+    assert!(!is_copy(&original));
+    // A birth time is only as exact as the kernel's tick.
+    std::thread::sleep(std::time::Duration::from_millis(20));
+
+    assert!(std::process::Command::new("cp").arg("-a").args([&original, &copy]).status().unwrap().success());
+    std::fs::rename(&original, &renamed).unwrap();
+
+    assert_eq!([&renamed, &copy, &copy].map(|dir| is_copy(dir)), [false, true, true]);
+    Store::open(&copy, &identity()).unwrap().forget_signs().unwrap();
+    assert!(!is_copy(&copy));
+}
+
+#[test]
 fn a_marked_backup_is_a_warning_until_it_is_cleared() {
     let folder = tempfile::tempdir().unwrap();
     std::fs::write(folder.path().join(BACKUP_MARKER), "").unwrap();

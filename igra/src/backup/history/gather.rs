@@ -7,6 +7,7 @@ use anyhow::{Result, bail, ensure};
 use futures::future::join_all;
 use igra_api::{HistoryQuery, routes};
 use igra_core::Incomplete;
+use igra_core::Stop;
 use igra_events::history::Line;
 use igra_group::GroupId;
 use igra_tx::EventKey;
@@ -103,11 +104,26 @@ fn take_first(readings: &mut [HistoryReader<'_>]) -> Option<Vec<Line>> {
         Line::Closed(closed) => (1, closed.cancelled.is_none(), closed.first_seen.0),
         Line::First { .. } | Line::Last { .. } => (2, false, 0),
     });
+    let stops = stops_in(&taken);
     let mut taken = taken.into_iter();
-    let first = taken.next()?;
+    let mut first = taken.next()?;
+    if let Line::Event(past) = &mut first {
+        past.stops = stops;
+    }
     let is_disputed = matches!(&first, Line::Event(past) if past.ended.daa_score == 0);
     let cancel = taken.find(|line| is_disputed && matches!(line, Line::Closed(it) if it.cancelled.is_some()));
     Some(std::iter::once(first).chain(cancel).collect())
+}
+
+/// All stops that any of these lines has, because a member may have missed one. None if no line knows them.
+fn stops_in(lines: &[Line]) -> Option<Vec<Stop>> {
+    let known =
+        lines.iter().filter_map(|line| if let Line::Event(past) = line { past.stops.clone() } else { None });
+    known.reduce(|mut all, mut more| {
+        more.retain(|stop| !all.iter().any(|known| known.is_same(stop)));
+        all.extend(more);
+        all
+    })
 }
 
 fn key_of(line: &Line) -> Option<EventKey> {

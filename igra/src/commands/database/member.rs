@@ -25,21 +25,18 @@ use crate::{
 
 const RESTORING: SuspensionAnnotation = SuspensionAnnotation("igra.dev/restoring");
 
-/// A signer that starts from such a copy could not tell that it was restored a second time.
-const REFUSE_RESTORED: &str = "if [ -e /var/lib/igra/store/BACKUP ]; then
-    echo 'it is a restored copy itself: save it after its quarantine' >&2; exit 1; fi";
 const PACK_STOPPED: &str = "tar --create --directory /var/lib/igra store";
 const PACK_RUNNING: &str = "find /var/lib/igra -maxdepth 1 -name 'saving.*' -mtime +0 -exec rm -rf {} +
     copy=$(mktemp -d /var/lib/igra/saving.XXXXXX); trap 'rm -rf $copy' EXIT
     igra-signer debug backup $copy/store > /dev/null
     tar --create --directory $copy store";
-/// The file `BACKUP` makes the signer start in quarantine.
+/// The file `BACKUP` makes the signer start in quarantine, and tells it that no original runs beside it.
 const UNPACK: &str = "cd /var/lib/igra; rm -rf restoring saving.*
     if [ $(df --block-size 1 --output=avail . | tail -n 1) -lt $length ]; then
     echo 'the PVC has no room for the copy: enlarge it, or save the database and delete the PVC' >&2; exit 1; fi
     mkdir restoring; trap 'rm -rf restoring' EXIT
     head --bytes $length | tar --extract --directory restoring store
-    touch restoring/store/BACKUP; find restoring -exec sync {} +
+    echo replaces > restoring/store/BACKUP; find restoring -exec sync {} +
     if [ -e store ]; then mv store $replaced; echo $PWD/$replaced; fi
     mv restoring/store store; sync .";
 
@@ -142,7 +139,7 @@ impl<'a> DatabaseMember<'a> {
         let name = self.name;
         let mut pack = async |pod: PodExec, script: &str| {
             self.progress.doing(format!("copying the database of {name}"));
-            pod.shell(&format!("{REFUSE_RESTORED}\n{script}"), None, &mut download).await
+            pod.shell(script, None, &mut download).await
         };
         let packed = if self.is_suspended {
             self.volume().mounted(self.pod(), async |pod| pack(pod, PACK_STOPPED).await).await

@@ -155,6 +155,9 @@ impl Recovery<'_> {
         }
         history.give_cancelled(member, &self.reason).await?;
         self.give_stops(member).await?;
+        if view.is_copy() {
+            member.run(&["quarantine", "rejoin", "--reason", &self.reason]).await?;
+        }
         self.progress.done(format!("{name} is running, and has the backup's cancels, vetoes and freezes"));
         Ok(())
     }
@@ -170,8 +173,6 @@ impl Recovery<'_> {
                 match member.run(&["quarantine", "restore-stop", guardian.as_str(), json.as_str()]).await {
                     Ok(()) => continue,
                     Err(error) if is_refusal(&error, ErrorCode::NothingToDo) => error,
-                    // A signer of 0.3 lacks the command, and ends a stop when its key is replaced.
-                    Err(error) if error.to_string().contains("unrecognized subcommand") => refused,
                     Err(error) => {
                         return Err(
                             error.context(format!("could not restore the veto or freeze {hash} by {by}"))
@@ -241,10 +242,6 @@ impl Recovery<'_> {
             ["policy", "confirm", "--previous", "-", "--reason", self.reason.as_str(), hash.as_str()];
         let restarts = async || match member.feed(&arguments, file.as_bytes()).await {
             Ok(()) => Ok(None),
-            Err(error) if error.to_string().contains("unexpected argument") => Err(anyhow!(
-                "the signer version of {name} is too old to restart a timelock: upgrade the group, and run \
-                 this command again"
-            )),
             Err(error) => Ok(Some(format!("{name} to restart the timelock: {}", in_words(&error)))),
         };
         self.progress.wait(self.timeout.min(STARTS_WITHIN), restarts).await?;

@@ -143,11 +143,12 @@ impl Evidence<'_> {
             check: Some(check.to_owned()),
             fails,
             message: message.to_owned(),
+            remedy: None,
         };
         let checks = health.checks.iter().filter(|check| check.status != CheckStatus::Pass);
         let mut findings = Vec::from_iter(checks.map(|check| {
             let blocks = check.status == CheckStatus::Fail || BLOCKING.contains(&check.name.as_str());
-            finding(&check.name, blocks, &check.message)
+            Finding { remedy: check.remedy(), ..finding(&check.name, blocks, &check.message) }
         }));
         if findings.iter().all(|it| !it.fails) && self.is_able_to_peers(name) == Some(false) {
             findings.push(finding(
@@ -188,7 +189,13 @@ impl Evidence<'_> {
         MemberFindings {
             can_sign: is_down.then_some(false),
             words: if is_down { "not ready" } else { "not reached" }.to_owned(),
-            findings: vec![Finding { member: name.to_owned(), check: None, fails: true, message }],
+            findings: vec![Finding {
+                member: name.to_owned(),
+                check: None,
+                fails: true,
+                message,
+                remedy: None,
+            }],
         }
     }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use anyhow::{Context, Result};
 use futures::future::join_all;
-use igra_api::{ErrorCode, EventAnswer, EventQuery, GroupAnswer, Refusal, routes};
+use igra_api::{EventAnswer, EventQuery, GroupAnswer, Refusal, routes};
 use igra_config::text::visible;
 use igra_core::{Says, SessionState};
 use igra_group::Sompi;
@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 use super::{inflow, reserve};
 use crate::{
-    connect::{Signer, deadline::Deadline, first_answer, is_refusal},
+    connect::{Signer, deadline::Deadline, first_answer},
     payments::{event_json, explanation::with_other_views, read_events, summary},
     terminal::time,
 };
@@ -21,6 +21,8 @@ use crate::{
 const MAX_SHOWN: usize = 10;
 /// A payment stays open for an hour, so a busy group has many pages of them.
 const MAX_PAGES: usize = 100;
+const UNMARKED: &str = "a stop has no mark on the chain yet, so reverting all volumes would undo it. The mark needs a \
+                        spendable UTXO, and a quorum of members that can sign";
 const WHO: &str = "the member";
 
 /// The members that respond, and the group as the first one sees it.
@@ -67,12 +69,8 @@ impl Reached {
     /// At the deadline, it returns the waiting payments that it has by then.
     pub async fn look_inside(self, deadline: Deadline) -> Result<Inside> {
         let Self { mut signers, seen, .. } = self;
-        let last_backup = match deadline.wait(WHO, first_answer(&mut signers, routes::LAST_BACKUP, &())).await
-        {
-            // A signer of an earlier version takes part in no backup.
-            Err(error) if is_refusal(&error, ErrorCode::NotFound) => None,
-            answer => answer?.saved.map(|at| at.0),
-        };
+        let last_backup = deadline.wait(WHO, first_answer(&mut signers, routes::LAST_BACKUP, &())).await?;
+        let last_backup = last_backup.saved.map(|at| at.0);
         let mut inside = Inside { seen, waiting: Vec::new(), more: true, last_backup, inflow: None };
         deadline.wait(WHO, async { Ok(inside.read_payments(&mut signers).await) }).await.unwrap_or(Ok(()))?;
         Ok(inside)
@@ -100,6 +98,7 @@ impl Inside {
         all["lastBackup"] = json!(last_backup);
         all["warnings"] =
             inflow.iter().map(|message| json!({"reason": "internal_fees", "message": message})).collect();
+        all["hasUnmarkedStop"] = json!(seen.has_unmarked_stop);
         all["moved"] = json!(seen.has_moved());
         all["more"] = json!(more);
         all["funds"] = json!({"balanceSompi": seen.balance_sompi, "spendableSompi": seen.spendable_sompi});
@@ -130,6 +129,9 @@ pub fn print_money(Inside { seen, inflow, .. }: &Inside) {
 }
 
 pub fn print_holds(seen: &GroupAnswer) {
+    if seen.has_unmarked_stop {
+        println!("warning  {UNMARKED}");
+    }
     if seen.has_moved() {
         let successor = seen.successor.as_ref().map_or("its successor", |successor| &successor.address);
         println!("moved    to {}, and makes no more payments", visible(successor));

@@ -98,16 +98,9 @@ pub async fn unconfirmed(
     let mut pasts = Vec::from_iter(keys.iter().map(|_| Past::default()));
     let mut answers = Vec::new();
     for member in payer.signers.chunks_mut(1) {
-        let (name, mut unsure) = (member[0].member.clone(), Vec::new());
-        let note = |at: usize, event: EventAnswer| {
-            if !pasts[at].note(&name, &event) {
-                unsure.push(at);
-            }
-        };
+        let name = member[0].member.clone();
+        let note = |at: usize, event: EventAnswer| pasts[at].note(&name, &event);
         answers.push(batches::look_up(member, keys.iter().copied().zip(0..).collect(), note).await);
-        for at in unsure {
-            pasts[at].read_log(&mut member[0], keys[at]).await;
-        }
     }
     if answers.iter().all(Result::is_err) {
         answers.pop().transpose()?;

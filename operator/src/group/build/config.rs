@@ -63,12 +63,18 @@ pub(super) fn maps(
     // Pods that an earlier version of the operator made read all their settings here.
     live.push((CONFIG_FILE, Config { volume_id, log: group.log.clone(), ..config }.to_yaml()));
     let start_name = names::start_config_name(&group.name, &member.name, &differ::hash_text(&start));
+    let mut live = config_map(group, member, names::live_config_name(&group.name, &member.name), live);
+    // With the id of the old volume, a restored pod would take its copy of the database for the original.
+    live.metadata
+        .labels
+        .get_or_insert_default()
+        .insert("velero.io/exclude-from-backup".into(), "true".into());
     Maps {
         start: ConfigMap {
             immutable: Some(true),
             ..config_map(group, member, start_name, vec![(CONFIG_FILE, start)])
         },
-        live: config_map(group, member, names::live_config_name(&group.name, &member.name), live),
+        live,
     }
 }
 

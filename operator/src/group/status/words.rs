@@ -38,10 +38,11 @@ pub(crate) fn findings(line: &Line) -> Vec<Finding> {
         check: Some(check.name.clone()),
         fails: check.status == CheckStatus::Fail,
         message: check.message.clone(),
+        remedy: check.remedy(),
     }));
     if findings.is_empty() && !(*ready && line.is_wanted()) {
         let message = message.as_deref().unwrap_or("not ready").to_owned();
-        findings.push(Finding { member: name.clone(), check: None, fails: true, message });
+        findings.push(Finding { member: name.clone(), check: None, fails: true, message, remedy: None });
     }
     findings
 }

@@ -90,9 +90,7 @@ impl PolicyFile {
             .map(|line| format!("this approval tier is removed or weakened: {line}"))
             .chain(gone.map(|name| match self.restrictions.guardians.contains(name) {
                 true => format!("{name} has another key, and the former one can no longer veto or freeze"),
-                false => format!(
-                    "{name} is no longer a guardian, so the vetoes and freezes of that key end immediately"
-                ),
+                false => format!("{name} is no longer a guardian, and cannot veto or freeze"),
             }))
             .chain(ended.map(|stop| format!("the veto or freeze {stop} is lifted immediately")))
             .chain(promoted.map(|name| {
@@ -294,11 +292,7 @@ internalFees: {{maxSompi: 8000, seconds: 3600}}
             ("5m", "4m", line),
             ("[anna]", "[anna, bo]", line),
             ("approvers: [anna], approvals: 1, ", "", line),
-            (
-                "[bo]",
-                "[]",
-                "bo is no longer a guardian, so the vetoes and freezes of that key end immediately",
-            ),
+            ("[bo]", "[]", "bo is no longer a guardian, and cannot veto or freeze"),
             (
                 "[bo]",
                 "[bo], administrators: [bo]",

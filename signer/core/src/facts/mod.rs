@@ -3,6 +3,7 @@
 pub(crate) mod audit;
 pub(crate) mod chain;
 pub(crate) mod events;
+pub(crate) mod marks;
 pub(crate) mod memory;
 pub(crate) mod peers;
 pub(crate) mod predecessor;
@@ -16,9 +17,11 @@ use std::borrow::Cow;
 
 use crate::{
     parts::{
+        audit::Audit,
         chain::Chain,
         events::{Events, Stage},
         gaps::Gaps,
+        marks::Marks,
         outbox::Outbox,
         peers::Peers,
         policy::PolicyInForce,
@@ -42,10 +45,12 @@ pub(crate) struct Facts<'a, R> {
     pub gaps: &'a Gaps,
     pub proposals: &'a Proposals,
     pub signing_records: &'a SigningRecords,
+    pub marks: &'a Marks,
     pub outbox: &'a Outbox,
     pub peers: &'a Peers,
     pub readiness: &'a Readiness,
     pub turns: &'a Turns,
+    pub audit: &'a Audit,
 }
 
 impl<'a, R: Rules> Facts<'a, R> {

@@ -42,18 +42,32 @@ impl<'a, R: Rules> Facts<'a, R> {
         })
     }
 
-    /// The name of the guardian behind a veto or freeze, unless the newest policy has lifted it. The policy must list
-    /// the signing key among its guardians, or the name that the key had.
+    /// The cancels and vetoes of a request, without those that the policy lifts. None if this member cannot know them:
+    /// the request is void, and nobody has told this member of it or of its stops.
+    pub(crate) fn stops_of(&self, event: &EventKey) -> Option<Vec<Stop>> {
+        let had_request = || match self.stage(event) {
+            Stage::Ended(tombstone) => tombstone.kind != ProposalKind::Void || tombstone.payment.is_some(),
+            Stage::Open(_) | Stage::Unloaded | Stage::Closed(_) => true,
+            Stage::Unknown => false,
+        };
+        let mut stops = self.archive.request_stops(event).or_else(|| had_request().then(Vec::new))?;
+        stops.retain(|stop| {
+            stop.hash.is_none_or(|hash| !self.policy.rules.restrictions.lifted.contains(&hash))
+        });
+        (!self.audit.has_unread_stops()).then_some(stops)
+    }
+
+    /// The name of the guardian behind a veto or freeze, unless the newest policy has lifted it. Nothing else ends it,
+    /// not even the removal of that guardian.
     pub(crate) fn guardian_of(&self, stop: &RulingId) -> Option<&'a String> {
         let rules = &self.policy.rules;
-        let is_guardian =
-            |name: &&String| R::holds(Rule::GuardianName) && rules.restrictions.guardians.contains(name);
         let by_key = rules.guardian(&stop.public_key).map(|guardian| &guardian.name);
-        let name = by_key.or_else(|| self.rulings.guardians.get(stop).filter(is_guardian));
+        let name =
+            by_key.or_else(|| self.rulings.guardians.get(stop).filter(|_| R::holds(Rule::GuardianName)));
         name.filter(|_| !rules.restrictions.lifted.contains(&stop.hash))
     }
 
-    /// Whether a veto or freeze still has a valid guardian, and a veto's request may still be paid.
+    /// Whether a veto or freeze is not lifted, and a veto's request may still be paid.
     pub(crate) fn is_in_force(&self, stop: &RulingId) -> bool {
         let is_over = |event| matches!(self.stage(&event), Stage::Closed(_) | Stage::Ended(_));
         self.guardian_of(stop).is_some() && !stop.event.is_some_and(is_over)

@@ -104,18 +104,12 @@ impl<R: Rules> Coordinator<R> {
         }
     }
 
-    /// Records the present guardian name of each veto and freeze. Earlier releases stored no names. A name that is no
-    /// longer a guardian is deleted, so that a thief's vetoes and freezes do not return if the name is added again.
+    /// Records the present guardian name of each veto and freeze. One without a name ended with its guardian under an
+    /// earlier release.
     pub(crate) fn keep_guardian_names(&mut self) {
-        let guardians = &self.policy.rules.restrictions.guardians;
         for id in Vec::from_iter(self.rulings.stops.keys().cloned()) {
-            let by_key = self.policy.rules.guardian(&id.public_key);
-            let name = by_key.map(|guardian| &guardian.name).or(self.rulings.guardians.get(&id));
-            match name.filter(|name| guardians.contains(name)).cloned() {
-                Some(name) => self.rulings.name(&id, &name, &mut self.out),
-                // A member that has just started may not have read its signed policy yet.
-                None if self.readiness.signed_policy.is_some() && !self.readiness.has_read_policy() => {}
-                None => self.rulings.forget_name(&id, &mut self.out),
+            if let Some(guardian) = self.policy.rules.guardian(&id.public_key) {
+                self.rulings.name(&id, &guardian.name, &mut self.out);
             }
         }
     }
@@ -131,7 +125,6 @@ impl<R: Rules> Coordinator<R> {
         });
         let objections = [
             (!(ruling.says.is_stop() && ruling.is_well_formed() && is_signed), Ignored::VerifyFailed),
-            (!restrictions.guardians.contains(&by), Ignored::UnknownPerson),
             (restrictions.lifted.contains(&id.hash), Ignored::Lifted),
             (id.event.is_some_and(|event| self.facts().has_ended(&event)), Ignored::FinalEvent),
             (

@@ -16,7 +16,7 @@ impl<R: Rules> Coordinator<R> {
         }
         let was_trusted = self.clock.is_trusted();
         self.clock.note_wall_clock(now);
-        self.setup.now = self.clock.correct(now);
+        (self.setup.now, self.setup.latest) = (self.clock.correct(now), self.clock.latest());
         if self.clock.is_trusted() && !was_trusted {
             self.correct_dates();
         }

@@ -17,6 +17,11 @@ impl<R: Rules> Coordinator<R> {
     /// A member imports them even if it knows of no gap, because it may be wrong: its key may be dated too late, and
     /// its Kaspa node does not show the payments of the predecessor's predecessor.
     pub(crate) fn on_past_events(&mut self, mut events: Vec<PastEvent>, reason: String) {
+        for past in events.iter_mut().filter(|past| past.ended.kind == ProposalKind::Void) {
+            if let Some(stops) = past.stops.take() {
+                self.add_reported_stops(&past.ended.event, stops);
+            }
+        }
         // A transaction that differs from the recorded one raises an alarm, unless it is only disputed (score 0).
         let is_news = |it: &EndedEvent| match self.archive.tombstone(&it.event) {
             Some(known) => known.transaction != it.transaction && it.daa_score > 0,
@@ -25,7 +30,7 @@ impl<R: Rules> Coordinator<R> {
         events.retain(|past| is_news(&past.ended));
         let page = Vec::from_iter(events.iter().map(|past| past.ended));
         self.note_page(InterventionKind::EndedElsewhere, &page, reason);
-        for PastEvent { ended, recipient, amount_sompi } in events {
+        for PastEvent { ended, recipient, amount_sompi, stops: _ } in events {
             let EndedEvent { event, transaction, kind, daa_score } = ended;
             if daa_score == 0 {
                 self.events.dispute(event, transaction, &mut self.out);

@@ -1,6 +1,6 @@
 //! Shares *stops* (cancels, vetoes and freezes), so that a member that was down or has lost its database gets them.
 //!
-//! A peer cannot verify a cancel, which has no signature, nor the veto or freeze of a guardian whose key was replaced.
+//! A peer cannot verify a cancel, which has no signature, nor the veto or freeze of a guardian who was removed or has a new key.
 //! So a member adopts these only if enough peers list them. It sends a new cancel at once, and all its stops before
 //! each hello and page by page in the periodic sync, even while it is halted or in quarantine.
 //!
@@ -68,6 +68,9 @@ impl<R: Rules> Coordinator<R> {
             if self.facts().may_answer(from).is_ok() {
                 self.ask_for_stops(from);
             }
+        }
+        if self.readiness.prohibitions != Prohibitions::Kept {
+            self.adopt_lone_stops();
             self.leave_quarantine_due();
         }
         Ok(())
@@ -82,18 +85,34 @@ impl<R: Rules> Coordinator<R> {
         if !self.facts().lacks_stop(&stop) {
             return true;
         }
-        let key = stop.key();
-        let mut named = self.peers.named_by_others(from, &key);
+        let mut named = self.peers.named_by_others(from, &stop.key());
         named.push(&stop);
-        let is_known_name = match &stop {
-            NamedStop::Cancel { .. } => true,
-            NamedStop::Guardian { by, .. } => self.policy.rules.restrictions.guardians.contains(by),
-        };
-        if named.len() < self.facts().peers_for_adoption() || !is_known_name {
+        if named.len() < self.facts().peers_for_adoption() {
             return self.peers.note_stop(from, stop);
         }
         let most_named = named.iter().max_by_key(|one| named.iter().filter(|other| other == one).count());
-        match most_named.map_or(&stop, |stop| *stop).clone() {
+        self.adopt_stop(most_named.map_or(&stop, |stop| *stop).clone());
+        true
+    }
+
+    /// Adopts the stops that too few peers list, once all peers have listed theirs. No other peer can then confirm or
+    /// refute such a stop, and this member may have been among those that had it.
+    fn adopt_lone_stops(&mut self) {
+        let mut peers = self.setup.group.indices().filter(|peer| *peer != self.setup.me);
+        if !peers.all(|peer| self.facts().has_listed_stops(peer)) {
+            return;
+        }
+        let listed = self.peers.known.values().flat_map(|peer| peer.stops.unadopted());
+        for stop in Vec::from_iter(listed.cloned()) {
+            if self.facts().lacks_stop(&stop) {
+                self.adopt_stop(stop);
+            }
+        }
+    }
+
+    fn adopt_stop(&mut self, stop: NamedStop) {
+        let key = stop.key();
+        match stop {
             NamedStop::Cancel { event, by } => {
                 if self.on_forbid(event, by).is_ok() {
                     self.events.note_adopted(event);
@@ -104,7 +123,6 @@ impl<R: Rules> Coordinator<R> {
             }
         }
         self.peers.forget_stop(&key);
-        true
     }
 
     /// Drops a peer's unadopted stops that are lifted, whose request has ended, or that this signer now has itself.

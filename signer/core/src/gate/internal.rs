@@ -1,8 +1,11 @@
-//! Checks the proposals that name no request: sweeps, consolidations and migrations.
+//! Checks the proposals that name no request: sweeps, marks, consolidations and migrations.
 
 use crate::{
     facts::{Facts, recovery::sweep_rule::may_sweep},
-    parts::signing_records::ApprovedFee,
+    parts::{
+        marks::{are_marks, is_mark},
+        signing_records::ApprovedFee,
+    },
     prelude::*,
 };
 
@@ -28,7 +31,8 @@ impl<R: Rules> Facts<'_, R> {
     }
 
     /// Checks that this proposal's fee and the internal fees approved within the window stay within `internalFees`. A
-    /// proposal that shares an input with this one does not count, because the chain accepts only one of the two.
+    /// proposal that shares an input with this one does not count, because the chain accepts only one of the two. Marks
+    /// are counted apart from the others, so that neither can use up what the other needs.
     pub(crate) fn check_internal_fee(&self, proposal: &Proposal) -> Result<(), Refusal> {
         self.policies().try_for_each(|policy| self.check_fee_under(&policy.internal.fees, proposal))
     }
@@ -45,7 +49,9 @@ impl<R: Rules> Facts<'_, R> {
             let body = self.tracked(&cost.proposal).and_then(|tracked| tracked.body());
             body.is_some_and(|body| body.shares_input_with(proposal))
         };
-        let beside = self.signing_records.fees.iter().filter(recent).filter(|cost| !rivals(cost));
+        let for_mark = is_mark(proposal);
+        let alike = self.signing_records.fees.iter().filter(|cost| cost.is_mark == for_mark);
+        let beside = alike.filter(recent).filter(|cost| !rivals(cost));
         let all = beside.map(|cost| cost.fee).fold(fee, Sompi::saturating_add);
         if all > rules.max {
             return Err(Refusal::new(RefusalCode::Held, "internal.fees"));
@@ -59,15 +65,27 @@ impl<R: Rules> Facts<'_, R> {
     pub(crate) fn capped_fee(&self, proposal: &Proposal) -> Sompi {
         let is_swept = |coin: &Coin| {
             let maker = self.accepted(&coin.outpoint.transaction);
-            maker
-                .is_some_and(|maker| maker.link.as_ref().is_some_and(|link| link.kind == ProposalKind::Sweep))
+            maker.is_some_and(|maker| {
+                maker
+                    .link
+                    .as_ref()
+                    .is_some_and(|link| link.kind == ProposalKind::Sweep && !are_marks(&link.tags))
+            })
         };
         let counts = match proposal.kind {
             ProposalKind::Consolidate => true,
-            ProposalKind::Sweep => proposal.inputs.iter().any(is_swept),
+            ProposalKind::Sweep => is_mark(proposal) || proposal.inputs.iter().any(is_swept),
             ProposalKind::Migrate | ProposalKind::Pay | ProposalKind::Void => false,
         };
         proposal.fee().filter(|_| counts).unwrap_or(Sompi::ZERO)
+    }
+
+    /// Checks that a member still waits for one of the mark's tags. A second input may pay the fee for a small one.
+    pub(crate) fn check_mark(&self, proposal: &Proposal) -> Result<(), Refusal> {
+        if proposal.inputs.len() > 2 || proposal.tags().is_disjoint(&self.wanted_marks()) {
+            return Err(Refusal::new(RefusalCode::Tags, "no member waits for this mark"));
+        }
+        Ok(())
     }
 
     /// Checks that each input, with at most one exception, lacks a tag that the sweep carries and that this signer

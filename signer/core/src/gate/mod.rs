@@ -15,7 +15,7 @@ pub(crate) mod purpose;
 pub(crate) mod transaction;
 
 use self::permit::{Permit, SigningStage};
-use crate::{facts::Facts, prelude::*};
+use crate::{facts::Facts, parts::marks::is_mark, prelude::*};
 
 impl<R: Rules> Facts<'_, R> {
     /// The permit for a proposal, if it passes every check for this `SigningStage`.
@@ -23,7 +23,7 @@ impl<R: Rules> Facts<'_, R> {
     /// The inputs are checked only the first time, because a reorganisation may remove an accepted rival that spends
     /// them. After the approval the policy's verdict is not checked again, because the approval relied on it.
     pub(crate) fn gate(&self, proposal: &Proposal, moment: SigningStage) -> Result<Permit, Refusal> {
-        self.may_sign(proposal.kind)?;
+        if is_mark(proposal) { self.may_sign_mark() } else { self.may_sign(proposal.kind) }?;
         match moment {
             SigningStage::First { .. } => {
                 self.refuse_without_node()?;
@@ -50,9 +50,18 @@ impl<R: Rules> Facts<'_, R> {
 
     /// Whether this signer may approve or sign any proposal of this kind now.
     pub(crate) fn may_sign(&self, kind: ProposalKind) -> Result<(), Refusal> {
+        self.may_sign_unless(self.readiness.is_halted(), kind)
+    }
+
+    /// The same for a mark. A person's halt permits it, because the halt would otherwise not outlast a rollback.
+    pub(crate) fn may_sign_mark(&self) -> Result<(), Refusal> {
+        self.may_sign_unless(self.readiness.has_alarm_or_hold(), ProposalKind::Sweep)
+    }
+
+    fn may_sign_unless(&self, is_halted: bool, kind: ProposalKind) -> Result<(), Refusal> {
         let readiness = self.readiness;
         let (sweeps, migrates) = (kind == ProposalKind::Sweep, kind == ProposalKind::Migrate);
-        let (code, detail) = if readiness.is_halted() {
+        let (code, detail) = if is_halted {
             (RefusalCode::Stopped, "this signer is halted")
         } else if self.signing_records.last == u64::MAX {
             // An approval that reused a promise number would overwrite a signing record.
@@ -70,6 +79,9 @@ impl<R: Rules> Facts<'_, R> {
             (RefusalCode::Predecessor, "the predecessor's funds have not all moved to this group yet")
         } else if R::holds(Rule::SweepsOnly) && readiness.quarantine.is_some() && !sweeps {
             (RefusalCode::Quarantined, "this signer is in quarantine")
+        } else if R::holds(Rule::SweepsOnly) && self.needs_confirmation() {
+            // It may be a copy beside a running group, whose members a sweep would put into quarantine.
+            (RefusalCode::Quarantined, "this signer is in quarantine, and its database is not confirmed")
         } else if R::holds(Rule::MovedPaysNothing) && readiness.has_moved() && !sweeps && !migrates {
             (RefusalCode::Moved, "the group is moving to its successor")
         } else {

@@ -1,6 +1,10 @@
 //! Checks what a proposal is for: that the policy allows its payments, or that there is a reason for its void.
 
-use crate::{facts::Facts, parts::events::session::Session, prelude::*};
+use crate::{
+    facts::Facts,
+    parts::{events::session::Session, marks::is_mark},
+    prelude::*,
+};
 
 impl<R: Rules> Facts<'_, R> {
     /// Checks the purpose of a proposal: all its requests together, or the need for a sweep or consolidation.
@@ -8,6 +12,7 @@ impl<R: Rules> Facts<'_, R> {
         match proposal.kind {
             ProposalKind::Pay => return self.check_payments(proposal),
             ProposalKind::Void => return self.check_voids(&proposal.events),
+            ProposalKind::Sweep if is_mark(proposal) => self.check_mark(proposal)?,
             ProposalKind::Sweep => self.check_sweep(proposal)?,
             ProposalKind::Consolidate if self.needs_consolidation() => {}
             ProposalKind::Consolidate => self.may_consolidate()?,

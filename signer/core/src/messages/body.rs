@@ -7,7 +7,7 @@ use igra_tx::{EventKey, Outpoint, ProposalId, ProposalKind, Signature, Transacti
 use super::{
     history::{AskHistory, History, PaidHistory},
     kind::MessageKind,
-    stops::{AskStops, StopsMessage},
+    stops::{AskStops, RequestStopsMessage, StopsMessage},
 };
 use crate::values::{AuditHead, Evidence, PolicyDigest, RefusalCode, Ruling, SourceName, UnixSeconds};
 
@@ -77,6 +77,12 @@ pub enum Message {
     Withheld(Body),
     /// In place of a [`Self::History`] that has recent payments.
     PaidHistory(PaidHistory),
+    /// Asks that the group's next transaction carry this tag, which counts the sender's stops.
+    Mark([u8; 32]),
+    /// Queries who has stopped the requests that have ended. The sender is in quarantine.
+    AskRequestStops(AskStops),
+    /// A page of the requests whose cancels and vetoes the sender knows.
+    RequestStops(RequestStopsMessage),
 }
 
 /// The approvals of held payments, vetoes and freezes that the sender has stored.
@@ -349,7 +355,7 @@ macro_rules! bodies {
 bodies! {
     Hello, Status, Announce, Propose, Approve, Refuse, Certificate, Partial, Final, Hint, Digest, Body,
     AskHistory, History, Health, Audit, Ability, Lapsed, FormerSources, Reopen, FirstPaid, Announces, Rulings,
-    Stops, AskStops, Withheld, PaidHistory
+    Stops, AskStops, Withheld, PaidHistory, Mark, AskRequestStops, RequestStops
 }
 
 /// A member's bit in a [`KnownProposal`].

@@ -62,11 +62,22 @@ pub enum MessageKind {
     Withheld,
     /// The same as [`Self::History`], with the amounts of recent payments.
     PaidHistory,
+    /// The mark that the sender needs on the chain for its stops.
+    Mark,
+    /// A query for the cancels and vetoes of past requests.
+    AskRequestStops,
+    /// The cancels and vetoes of past requests.
+    RequestStops,
 }
 
 impl MessageKind {
     /// Every kind, in the order of their numbers in the wire format.
     pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.first_chunk().unwrap();
+
+    /// Whether a message of this kind may help its receiver to complete a transaction.
+    pub fn carries_signatures(self) -> bool {
+        matches!(self, Self::Approve | Self::Certificate | Self::Partial)
+    }
 
     /// A label for metrics.
     pub fn as_str(self) -> &'static str {

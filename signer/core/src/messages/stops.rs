@@ -4,7 +4,7 @@ use borsh::{BorshDeserialize, BorshSerialize};
 use igra_group::tagged_hash;
 use igra_tx::EventKey;
 
-use crate::values::Ruling;
+use crate::values::{Ruling, Stop};
 
 const KEY_TAG: &str = "igra.dev 2026 key of a named stop v1";
 /// Maximum number of cancels, vetoes and freezes in one [`StopsMessage`].
@@ -33,6 +33,15 @@ pub struct StopsMessage {
     pub asked: Option<AskStops>,
     /// The entries of the page.
     pub stops: Vec<NamedStop>,
+}
+
+/// A page of the requests whose cancels and vetoes the sender knows, in the order of their event keys.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub struct RequestStopsMessage {
+    /// The query to which this page responds. An empty page is the last one.
+    pub asked: AskStops,
+    /// Each request with its stops. A void request without any was not stopped.
+    pub requests: Vec<(EventKey, Vec<Stop>)>,
 }
 
 /// A cancel, veto or freeze that is in force at the sender, with its author's name.

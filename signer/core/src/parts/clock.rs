@@ -48,7 +48,12 @@ impl Clock {
     /// The timestamp for a new request or payment. While the clocks disagree it is the latest of their times, because
     /// an early timestamp would shorten a wait or the window of a spending limit.
     pub(crate) fn date_of_new_record(&self) -> UnixSeconds {
-        let others = [self.block, self.trusted].into_iter().filter(|_| !self.is_trusted);
+        if self.is_trusted { self.wall.utc } else { self.latest() }
+    }
+
+    /// The latest of the clocks' times. No payment is approved once this time is past its deadline.
+    pub(crate) fn latest(&self) -> UnixSeconds {
+        let others = [self.block, self.trusted].into_iter();
         others.filter_map(|then| continued(then, self.wall)).fold(self.wall.utc, UnixSeconds::max)
     }
 

@@ -7,6 +7,7 @@ pub(crate) mod chain;
 pub(crate) mod clock;
 pub(crate) mod events;
 pub(crate) mod gaps;
+pub(crate) mod marks;
 pub(crate) mod outbox;
 pub(crate) mod peers;
 pub(crate) mod policy;

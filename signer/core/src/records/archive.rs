@@ -7,12 +7,13 @@ use igra_tx::{EventKey, Outpoint, ProposalId, TransactionId};
 use super::{
     event::{Closed, EventRecord, MAX_REFUSED, RefusedEvent, Tombstone},
     journal::Journal,
-    keys::{signed_key, spend_key},
+    keys::{REQUEST_STOPS, request_stops_key, signed_key, spend_key},
     promise::ApprovalRecord,
     reading::decode,
     row::{Family, Row},
     versions::Recorded,
 };
+use crate::values::Stop;
 
 // The column family `Ring` begins with the events that this signer's API refused, under numbers up to this one. The
 // closed events follow, under their event keys.
@@ -127,6 +128,22 @@ impl Archive {
 
     pub(crate) fn read_event(&self, event: &EventKey) -> EventRecord {
         self.get(Family::Event, event.as_bytes()).expect("an event is on disk until it ends")
+    }
+
+    /// The recorded cancels and vetoes of a request.
+    pub(crate) fn request_stops(&self, event: &EventKey) -> Option<Vec<Stop>> {
+        self.get(Family::Chain, &request_stops_key(event))
+    }
+
+    /// The same for the requests after the given one, in ascending order.
+    pub(crate) fn request_stops_after(
+        &self,
+        event: Option<EventKey>,
+        limit: usize,
+    ) -> Vec<(EventKey, Vec<Stop>)> {
+        let after = event.as_ref().map_or(vec![REQUEST_STOPS], request_stops_key);
+        let rows = self.after(Family::Chain, Some(&after), limit).into_iter();
+        rows.filter_map(|(key, stops)| Some((borsh::from_slice(&key[1..]).ok()?, stops))).collect()
     }
 
     /// The final transaction that spent a UTXO.

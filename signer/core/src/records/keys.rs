@@ -13,6 +13,10 @@ pub(crate) const PAST: &[u8] = b"past";
 pub(crate) const BIRTH: &[u8] = b"birth";
 pub(crate) const HALT: &[u8] = b"halt";
 pub(crate) const HALT_ORDERS: &[u8] = b"halt_orders";
+pub(crate) const HALT_STOPS: &[u8] = b"halt_stops";
+pub(crate) const MARK: &[u8] = b"mark";
+pub(crate) const COPY: &[u8] = b"copy";
+pub(crate) const STOPS_READ: &[u8] = b"stops_read";
 pub(crate) const INTERVENTIONS: &[u8] = b"interventions";
 pub(crate) const EQUIVOCATION: u8 = b'q';
 pub(crate) const INHERITANCE: &[u8] = b"inheritance";
@@ -42,6 +46,8 @@ pub(crate) const DISPUTED: u8 = b'u';
 pub(crate) const UNSEEN: u8 = b'n';
 pub(crate) const PARENT: u8 = b'p';
 pub(crate) const SIGNED: u8 = b's';
+/// The last prefix of its column family, so that a page of these rows has no other kind.
+pub(crate) const REQUEST_STOPS: u8 = u8::MAX;
 
 pub(crate) fn live_key(family: Family, key: &[u8]) -> Vec<u8> {
     [&[family as u8], key].concat()
@@ -102,6 +108,10 @@ pub(crate) fn prefixed(prefix: u8, key: &[u8; 32]) -> Vec<u8> {
 /// The transaction that a row of the chain family is about, if it is about an accepted one.
 pub(crate) fn accepted_id(key: &[u8]) -> Option<TransactionId> {
     borsh::from_slice(key.strip_prefix(&[ACCEPTED])?).ok()
+}
+
+pub(crate) fn request_stops_key(event: &EventKey) -> Vec<u8> {
+    prefixed(REQUEST_STOPS, event.as_bytes())
 }
 
 pub(crate) fn dead_key(id: &ProposalId) -> Vec<u8> {

@@ -17,7 +17,9 @@ use super::{
     journal::Journal,
     policy::{PreviousPolicy, SourceNames, VolumeEntry},
     promise::{ApprovalRecord, CertificateRecord, Equivocation, OutboxRecord},
-    readiness::{FirstStart, HaltReasons, Past, Prohibitions, Quarantine, SignedPolicyRecord, Succession},
+    readiness::{
+        FirstStart, HaltStops, MarkRecord, Past, Prohibitions, Quarantine, SignedPolicyRecord, Succession,
+    },
     row::Row,
 };
 use crate::values::{Halt, Intervention, Ruling, UnixSeconds};
@@ -27,7 +29,11 @@ use crate::values::{Halt, Intervention, Ruling, UnixSeconds};
 pub struct Records {
     pub(crate) epoch: u64,
     pub(crate) halt: Option<Halt>,
-    pub(crate) halt_reasons: HaltReasons,
+    pub(crate) halt_stops: HaltStops,
+    pub(crate) mark: MarkRecord,
+    pub(crate) is_copy: bool,
+    /// The last audit entry whose cancel or veto is certainly among the stops of its request.
+    pub(crate) stops_read: u64,
     pub(crate) quarantine: Option<Quarantine>,
     pub(crate) prohibitions: Prohibitions,
     pub(crate) signed_policy: Option<SignedPolicyRecord>,

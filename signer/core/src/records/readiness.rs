@@ -6,11 +6,18 @@ use borsh::{BorshDeserialize, BorshSerialize};
 use igra_group::{Digest, GroupId};
 use igra_tx::Tag;
 
-use crate::values::{PolicySignature, QuarantineCause, UnixSeconds};
+use crate::values::{PolicySignature, QuarantineCause, Stop, UnixSeconds};
 
-/// The reasons from halt commands that are in the text of the present halt, the oldest first.
+/// The alarms, commands and holds of the present halt, the oldest first.
 #[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
-pub(crate) struct HaltReasons(pub Vec<String>);
+pub(crate) struct HaltStops(pub Vec<Stop>);
+
+/// How many stops this member has stored, and whether the chain has a final mark with that number.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub(crate) struct MarkRecord {
+    pub number: u64,
+    pub is_final: bool,
+}
 
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub(crate) struct Quarantine {

@@ -18,7 +18,7 @@ use super::{
     row::{FIRST_VERSION, Family, RecordError, VERSION},
     versions::Recorded,
 };
-use crate::values::{AuditHead, BlockId, PolicySignature};
+use crate::values::{AuditHead, BlockId, PolicySignature, Stop};
 
 impl Records {
     /// The same as [`Records::load`], for rows in memory.
@@ -117,7 +117,10 @@ impl Records {
             Family::Meta if key == PAST => self.past = Some(row.read()?),
             Family::Meta if key == BIRTH => self.first_start = Some(row.read()?),
             Family::Meta if key == HALT => self.halt = Some(row.read()?),
-            Family::Meta if key == HALT_ORDERS => self.halt_reasons = row.read()?,
+            Family::Meta if key == HALT_STOPS => self.halt_stops = row.read()?,
+            Family::Meta if key == MARK => self.mark = row.read()?,
+            Family::Meta if key == COPY => self.is_copy = row.read()?,
+            Family::Meta if key == STOPS_READ => self.stops_read = row.read()?,
             Family::Meta if key == INTERVENTIONS => self.interventions = row.read()?,
             Family::Meta if key.len() == 2 && key[0] == EQUIVOCATION => {
                 self.equivocations.insert(MemberIndex(key[1]), row.read()?);
@@ -175,6 +178,8 @@ impl Records {
                 drop(self.chain.insert(row.tail()?, unseen));
             }
             Family::Chain if key.first() == Some(&COIN) => drop(self.coins.insert(row.keyed_by(coin_key)?)),
+            // These rows are looked up when needed.
+            Family::Chain if key.first() == Some(&REQUEST_STOPS) => drop(row.read::<Vec<Stop>>()?),
             // Kinds that a later version may add.
             Family::Chain => {}
             // These rows are looked up one by one.

@@ -6,7 +6,6 @@ use super::{
     journal::Journal,
     keys::{accepted_key, parent_key, unseen_key},
     open::Records,
-    readiness::HaltReasons,
     reading::decode,
     row::{Family, Row},
     versions::Recorded,
@@ -21,7 +20,10 @@ impl Records {
         let Self {
             epoch,
             halt,
-            halt_reasons,
+            halt_stops,
+            mark,
+            is_copy,
+            stops_read,
             quarantine,
             prohibitions,
             signed_policy,
@@ -69,7 +71,10 @@ impl Records {
         let journal = journal.as_deref();
         let mut rows: Vec<Row> = (*epoch > 0).then(|| Row::epoch(*epoch)).into_iter().collect();
         rows.extend(halt.iter().map(Row::halt));
-        rows.extend((*halt_reasons != HaltReasons::default()).then(|| Row::halt_reasons(halt_reasons)));
+        rows.extend((!halt_stops.0.is_empty()).then(|| Row::halt_stops(halt_stops)));
+        rows.extend((*mark != Default::default()).then(|| Row::mark(mark)));
+        rows.extend(is_copy.then(Row::copy));
+        rows.extend((*stops_read > 0).then(|| Row::stops_read(*stops_read)));
         rows.extend(quarantine.iter().map(Row::quarantine));
         rows.extend((*prohibitions != Default::default()).then(|| Row::prohibitions(*prohibitions)));
         rows.extend(signed_policy.iter().map(Row::signed_policy));

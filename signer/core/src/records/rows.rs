@@ -12,10 +12,12 @@ use super::{
     keys::*,
     policy::{PreviousPolicy, SourceNames, VolumeEntry},
     promise::{ApprovalRecord, CertificateRecord, Equivocation, OutboxRecord},
-    readiness::{FirstStart, HaltReasons, Past, Prohibitions, Quarantine, SignedPolicyRecord, Succession},
+    readiness::{
+        FirstStart, HaltStops, MarkRecord, Past, Prohibitions, Quarantine, SignedPolicyRecord, Succession,
+    },
     row::{Family, Row, encode},
 };
-use crate::values::{Halt, Intervention, Ruling, UnixSeconds};
+use crate::values::{Halt, Intervention, Ruling, Stop, UnixSeconds};
 
 /// Makes a function of `Row` from each line of a table.
 macro_rules! rows {
@@ -30,7 +32,16 @@ rows! {
     epoch(epoch: u64) = promise(Meta, EPOCH, &epoch);
     halt(halt: &Halt) = promise(Meta, HALT, halt);
     clear_halt() = promised_deletion(Meta, HALT);
-    halt_reasons(orders: &HaltReasons) = promise(Meta, HALT_ORDERS, orders);
+    halt_stops(stops: &HaltStops) = promise(Meta, HALT_STOPS, stops);
+    forget_halt_stops() = promised_deletion(Meta, HALT_STOPS);
+    /// Version 0.4 ignores a halt command whose reason is in this row.
+    forget_halt_reasons() = promised_deletion(Meta, HALT_ORDERS);
+    mark(mark: &MarkRecord) = promise(Meta, MARK, mark);
+    copy() = promise(Meta, COPY, &true);
+    rejoined() = promised_deletion(Meta, COPY);
+    /// The cancels and vetoes of a request, which stay for ever.
+    request_stops(event: &EventKey, stops: &Vec<Stop>) = fact(Chain, request_stops_key(event), stops);
+    stops_read(entry: u64) = fact(Meta, STOPS_READ, &entry);
     quarantine(quarantine: &Quarantine) = promise(Meta, QUARANTINE, quarantine);
     end_quarantine() = promised_deletion(Meta, QUARANTINE);
     prohibitions(state: Prohibitions) = promise(Meta, PROHIBITIONS, &state);

@@ -4,7 +4,7 @@ use super::*;
 use crate::values::{BlockId, Intervention, InterventionKind, Ruling, Says, UnixSeconds};
 use crate::{
     messages::{Ended, FinalClaim},
-    records::{Gap, GapState},
+    records::GapState,
     tests::kit::event,
 };
 use igra_group::{ConfigDigest, MemberIndex};
@@ -70,6 +70,37 @@ fn the_frozen_row_of_the_settled_score_keeps_its_meaning() {
     let records = Records::read([(Family::Meta, hex::decode(key).unwrap(), hex::decode(value).unwrap())]);
 
     assert_eq!(records.unwrap().settled_below, 1_000_000);
+}
+
+#[test]
+fn the_frozen_rows_of_stops_marks_and_copies_keep_their_meaning() {
+    use crate::{
+        Stop, StopKind,
+        records::readiness::{HaltStops, MarkRecord},
+    };
+    let (first, later, hash) =
+        (UnixSeconds(1_000_000), UnixSeconds(1_000_060), Some(igra_group::Digest([7; 32])));
+    let hold = format!("console: {}", StopKind::AwaitedPolicy.hold_reason(hash));
+    let halt = HaltStops(vec![Stop::of_halt("anna: stolen", first), Stop::of_halt(&hold, later)]);
+    let veto = Stop { hash, ..Stop::of_command(StopKind::Veto, "cy: forged", later) };
+    let of_request = vec![Stop::of_command(StopKind::Cancel, "mistake", first), veto];
+    let rows = [
+        Row::halt_stops(&halt),
+        Row::mark(&MarkRecord { number: 5, is_final: true }),
+        Row::copy(),
+        Row::stops_read(2_000),
+        Row::request_stops(&igra_tx::EventKey::from_bytes([0xee; 32]), &of_request),
+    ]
+    .map(stored);
+    let line = |(family, key, value): &(Family, Vec<u8>, Vec<u8>)| {
+        format!("{} {} 0c{}\n", family.name(), hex::encode(key), hex::encode(&value[1..]))
+    };
+
+    let frozen = include_str!("../../../../releases/formats/0.5/records-12-stop-rows.txt");
+
+    assert_eq!(String::from_iter(rows.iter().map(line)), frozen);
+    let read = Records::read(rows).unwrap();
+    assert_eq!((read.halt_stops, read.mark.number, read.is_copy, read.stops_read), (halt, 5, true, 2_000));
 }
 
 #[test]

@@ -13,12 +13,13 @@ use super::{
     policy::{PreviousPolicy, SourceNames, VolumeEntry},
     promise::{ApprovalRecord, CertificateRecord, Equivocation, OutboxRecord},
     readiness::{
-        FirstStart, HaltReasons, Past, Prohibitions, Quarantine, ReleaseClaim, SignedPolicyRecord, Succession,
+        FirstStart, HaltStops, MarkRecord, Past, Prohibitions, Quarantine, ReleaseClaim, SignedPolicyRecord,
+        Succession,
     },
 };
 use crate::values::{
     DenialCode, EMPTY_SINCE_8, EMPTY_SINCE_9, EMPTY_SINCE_11, EMPTY_SINCE_12, Halt, Intervention, Ruling,
-    UnixSeconds,
+    Stop, UnixSeconds,
 };
 
 /// A value that some version of this program recorded.
@@ -34,7 +35,7 @@ macro_rules! unchanged {
 }
 
 unchanged! {
-    u64, Halt, HaltReasons, Quarantine, FirstStart, Vec<Intervention>, Vec<Equivocation>, TransactionId,
+    u64, bool, Halt, HaltStops, MarkRecord, Vec<Stop>, Quarantine, FirstStart, Vec<Intervention>, Vec<Equivocation>, TransactionId,
     (UnixSeconds, UnixSeconds),
     ProposalId, Partial, Proposal, Outpoint, GapHold, LostHistory, SourceNames, KeyDate, ApprovalRecord,
     CertificateRecord, OutboxRecord, Statement, ParentRecord, VolumeEntry, Objection, Script, RefusedEvent,

@@ -62,6 +62,10 @@ pub struct GroupView {
     pub stopped: bool,
     /// The cause of the halt.
     pub halt: Option<Halt>,
+    /// The alarms, commands and holds that the halt consists of, the oldest first.
+    pub halt_stops: Vec<Stop>,
+    /// Whether this member has a stop without a mark on the chain, which the rollback of all members would undo.
+    pub has_unmarked_stop: bool,
     /// The admin commands that overrode a safeguard, the oldest first.
     pub interventions: Vec<Intervention>,
     /// The quarantine, if this signer's database may have lost signing records.
@@ -162,6 +166,8 @@ impl<R: Rules> Coordinator<R> {
             final_events: self.archive.count(Family::Tombstone),
             stopped: self.readiness.is_halted(),
             halt: self.readiness.halt.clone(),
+            halt_stops: self.readiness.halt_stops.0.clone(),
+            has_unmarked_stop: self.facts().has_unmarked_stop(),
             interventions: self.readiness.interventions.clone(),
             quarantine: self.quarantine_view(),
             lacks_history: self.facts().lacks_history(),

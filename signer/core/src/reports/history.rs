@@ -87,14 +87,16 @@ impl<R: Rules> Coordinator<R> {
         by_key.into_values().take(limit).collect()
     }
 
-    /// The same as [`Self::ended_events`], with the amounts and the recipients that this signer knows.
+    /// The same as [`Self::ended_events`], with the amounts, the recipients and the stops that this signer knows.
     pub fn past_events(&self, after: Option<EventKey>, limit: usize) -> Vec<PastEvent> {
         let with_payment = |ended: EndedEvent| {
             let tombstone = self.archive.tombstone(&ended.event).filter(|it| it.kind == ProposalKind::Pay);
             let payment = tombstone.and_then(|tombstone| tombstone.payment);
             let recipient =
                 payment.as_ref().and_then(|it| it.recipient.to_address(self.setup.group.network()));
-            PastEvent { ended, recipient, amount_sompi: payment.map(|it| it.amount.0.to_string()) }
+            let stops =
+                (ended.kind == ProposalKind::Void).then(|| self.facts().stops_of(&ended.event)).flatten();
+            PastEvent { ended, recipient, amount_sompi: payment.map(|it| it.amount.0.to_string()), stops }
         };
         self.ended_events(after, limit).into_iter().map(with_payment).collect()
     }

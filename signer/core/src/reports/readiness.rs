@@ -23,6 +23,10 @@ pub struct QuarantineView {
     /// Everything that the signer is still waiting for. If the list is empty, the signer leaves quarantine with the
     /// next update from its Kaspa node.
     pub missing: Vec<Missing>,
+    /// Whether the database is a copy whose original may still run. The signer then stays disconnected from the other
+    /// members, until an administrator lets it rejoin them.
+    #[serde(default)]
+    pub copy: bool,
 }
 
 /// The state of the move from the group's predecessor.
@@ -75,6 +79,12 @@ impl QuarantineView {
 }
 
 impl<R: Rules> Coordinator<R> {
+    /// Whether the database is a copy whose original may still run. The caller must then neither connect to the other
+    /// members nor accept their connections, because they would take this signer for the original.
+    pub fn is_copy(&self) -> bool {
+        self.readiness.is_copy
+    }
+
     /// The previous policy and its file, while a later policy waits for its timelock.
     #[doc(alias = "previous policy")]
     pub fn baseline(&self) -> Option<(&PolicySignature, &str)> {
@@ -101,7 +111,13 @@ impl<R: Rules> Coordinator<R> {
 
     pub(crate) fn quarantine_view(&self) -> Option<QuarantineView> {
         let Quarantine { causes, since, tag } = self.readiness.quarantine.clone()?;
-        Some(QuarantineView { causes, since, tag, missing: self.facts().missing() })
+        Some(QuarantineView {
+            causes,
+            since,
+            tag,
+            missing: self.facts().missing(),
+            copy: self.readiness.is_copy,
+        })
     }
 
     pub(crate) fn predecessor_view(&self) -> Option<PredecessorView> {

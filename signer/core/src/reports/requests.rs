@@ -42,6 +42,8 @@ pub struct SessionView {
     pub above: Vec<AboveView>,
     /// The rule that holds or denies the request now.
     pub denial: Option<Denial>,
+    /// The cancels and vetoes of the request. None if this signer cannot know them.
+    pub stops: Option<Vec<Stop>>,
     /// The reason why the request is not paid yet.
     pub blocked: Option<String>,
     /// Whether the group has the funds for the payment, but cannot spend them yet.
@@ -143,6 +145,7 @@ impl<R: Rules> Coordinator<R> {
             own_deadline: None,
             above: Vec::new(),
             denial: None,
+            stops: if self.is_being_paid(event) { Some(Vec::new()) } else { self.facts().stops_of(event) },
             blocked: None,
             funds_under_way: false,
             shortage: None,
@@ -165,8 +168,14 @@ impl<R: Rules> Coordinator<R> {
         }
     }
 
+    /// Clients poll such requests, so their stops are not looked up. None of them has held.
+    fn is_being_paid(&self, event: &EventKey) -> bool {
+        let link = self.chain.link(event).and_then(|(_, record)| record.link.as_ref());
+        link.is_some_and(|link| link.kind == ProposalKind::Pay)
+    }
+
     fn final_view(&self, event: &EventKey, tombstone: &Tombstone) -> SessionView {
-        let payment = tombstone.payment.as_ref();
+        let (payment, blank) = (tombstone.payment.as_ref(), self.blank(event));
         let kept = tombstone.fee.map(|(amount, events)| TransactionFee { amount, events });
         SessionView {
             amount: payment.map(|payment| payment.amount),
@@ -178,9 +187,10 @@ impl<R: Rules> Coordinator<R> {
             fee: kept.or_else(|| self.facts().fee_of(event, &tombstone.transaction)),
             accepted_daa: Some(tombstone.daa_score),
             depth: Some(self.chain.highest_daa().saturating_sub(tombstone.daa_score)),
+            stops: if tombstone.kind == ProposalKind::Pay { Some(Vec::new()) } else { blank.stops.clone() },
             maybe_paid_by: None,
             missing_coins: Vec::new(),
-            ..self.blank(event)
+            ..blank
         }
     }
 

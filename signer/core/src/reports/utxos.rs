@@ -64,7 +64,7 @@ impl<R: Rules> Coordinator<R> {
             .signing_records
             .fees
             .iter()
-            .filter(|cost| cost.approved.0.saturating_add(limit.seconds) > now);
+            .filter(|cost| !cost.is_mark && cost.approved.0.saturating_add(limit.seconds) > now);
         let used = recent.map(|cost| cost.fee).fold(Sompi::ZERO, Sompi::saturating_add);
         limit.max.checked_sub(used).unwrap_or(Sompi::ZERO)
     }

@@ -83,3 +83,20 @@ pub enum To {
     /// One member.
     Member(MemberIndex),
 }
+
+impl Effect {
+    /// Whether this reports something that may forbid signatures which were allowed until now. The caller then drops
+    /// the approvals and partial signatures that it has not delivered yet. The periodic sync replaces those still allowed.
+    pub fn recalls_signatures(&self) -> bool {
+        self.new_stop().is_some()
+            || matches!(self, Self::Note(Note::Quarantined { .. } | Note::PolicyChanged { .. }))
+    }
+
+    /// The note of a cancel, veto, freeze or halt.
+    pub(crate) fn new_stop(&self) -> Option<&Note> {
+        let Self::Note(note) = self else { return None };
+        let is_stop = matches!(note, Note::Cancelled { .. } | Note::Halted { .. })
+            || matches!(note, Note::Ruled { ruling, .. } if ruling.says.is_stop());
+        is_stop.then_some(note)
+    }
+}

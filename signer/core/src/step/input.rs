@@ -2,7 +2,7 @@
 
 use borsh::{BorshDeserialize, BorshSerialize};
 use igra_group::MemberIndex;
-use igra_tx::{EventKey, Outpoint, Partial, ProposalId, Script, TransactionId};
+use igra_tx::{EventKey, Partial, ProposalId, Script, TransactionId};
 
 use crate::{
     messages::EndedEvent,
@@ -254,4 +254,11 @@ pub enum Input {
         /// The guardian's name.
         by: String,
     },
+    /// An administrator declares that a copy of a database replaces its original, which will never run again.
+    Rejoin {
+        /// The administrator's reason, which is never deleted.
+        reason: String,
+    },
+    /// The secret with which this member authenticates its marks on the chain. It comes before the first block.
+    MarkKey(igra_group::Digest),
 }

@@ -4,7 +4,7 @@ use borsh::{BorshDeserialize, BorshSerialize};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::messages::EndedEvent;
+use crate::{messages::EndedEvent, values::Stop};
 
 /// A paid or voided payment request, as it appears in a history file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
@@ -20,10 +20,13 @@ pub struct PastEvent {
     /// spending limits.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub amount_sompi: Option<String>,
+    /// The cancels and vetoes of a void request. It is missing if they are unknown.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stops: Option<Vec<Stop>>,
 }
 
 impl From<EndedEvent> for PastEvent {
     fn from(ended: EndedEvent) -> Self {
-        Self { ended, recipient: None, amount_sompi: None }
+        Self { ended, recipient: None, amount_sompi: None, stops: None }
     }
 }

@@ -36,6 +36,7 @@ pub(crate) mod kit;
 mod lapsing;
 mod lookups;
 mod lost;
+mod marks;
 mod moving;
 mod open;
 mod outspent;

@@ -658,6 +658,7 @@ fn a_history_with_amounts_uses_up_the_volumes_of_a_new_member_and_is_exported_un
     signer.take(Input::Policy(Policy { volumes: vec![volume], ..policy() }));
     signer.take(Input::Chain(tip_at(9_000_000)));
     let past = vec![crate::PastEvent {
+        stops: None,
         ended: EndedEvent {
             event: payment.event,
             transaction: id(7),

@@ -7,7 +7,7 @@ use super::{
     kit::{HOP_MS, Trio},
     *,
 };
-use crate::{Consolidate, InternalRules, messages::Hello};
+use crate::{Consolidate, InternalRules};
 
 const DEPOSIT: u64 = 10_000_000 * SOMPI_PER_KAS;
 

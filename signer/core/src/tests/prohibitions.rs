@@ -79,6 +79,35 @@ fn a_restored_database_waits_too_and_cannot_be_confirmed_before_its_node_has_ans
 }
 
 #[test]
+fn a_copy_from_an_earlier_quarantine_loses_that_confirmation() {
+    let backup = StoreWarnings { backup: true, other_volume: false };
+    let mut signer = Signer::new(0, Q2);
+    signer.restart_alone(backup);
+    signer.take(Input::Chain(tip_at(100)));
+    signer.wallet(coins(&signer));
+    signer.confirm_records();
+    assert!(!waits(&signer) && !signer.coordinator.is_copy());
+
+    signer.restart_alone(backup);
+
+    assert!(waits(&signer) && signer.coordinator.is_copy());
+}
+
+#[test]
+fn a_copy_stays_one_until_it_rejoins_and_signs_no_sweep_until_it_is_confirmed() {
+    let mut signer = Signer::new(0, Q2);
+    signer.restart_alone(StoreWarnings { backup: false, other_volume: true });
+    signer.restart();
+    assert!(signer.coordinator.is_copy());
+
+    signer.take(Input::Rejoin { reason: "anna: the old disk is gone".to_owned() });
+    signer.restart();
+
+    assert!(!signer.coordinator.is_copy() && waits(&signer));
+    assert!(signer.coordinator.facts().may_sign(ProposalKind::Sweep).is_err());
+}
+
+#[test]
 fn a_wallet_that_was_only_funded_or_spent_by_hand_needs_no_confirmation_if_another_database_is_new_too() {
     let mut signer = emptied(3, 2);
     let by_hand = Proposal { payload: Vec::new(), ..proposal_from(&signer, &event(1), 40) };
@@ -95,17 +124,20 @@ fn a_wallet_that_was_only_funded_or_spent_by_hand_needs_no_confirmation_if_anoth
 }
 
 #[test]
-fn a_peer_counts_once_this_member_has_all_its_cancels_vetoes_and_freezes() {
+fn a_cancel_of_only_one_peer_is_adopted_once_all_peers_have_listed_theirs() {
     let cancel = || vec![NamedStop::cancel(key(&event(2)), "anna")];
     let mut signer = lost(4, 3);
     signer.take(Input::Drawn([7; 32]));
 
     lists(&mut signer, 1, cancel());
-    [2, 3].into_iter().for_each(|peer| lists(&mut signer, peer, Vec::new()));
-    assert!(waits(&signer), "one peer may be the last that has a cancel, or may lie");
+    lists(&mut signer, 2, Vec::new());
+    assert!(
+        waits(&signer) && signer.coordinator.events.cancels.is_empty(),
+        "another peer may have the cancel too"
+    );
 
-    signer.hear(2, &Message::Stops(StopsMessage { asked: None, stops: cancel() }));
-    assert!(!waits(&signer));
+    lists(&mut signer, 3, Vec::new());
+    assert!(!waits(&signer) && signer.coordinator.events.cancels.contains_key(&key(&event(2))));
 }
 
 #[test]

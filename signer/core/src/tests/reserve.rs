@@ -199,6 +199,7 @@ fn a_surplus_in_a_history_counts_unless_the_policy_names_its_reserve() {
             ended: EndedEvent { event, transaction, kind: ProposalKind::Pay, daa_score: 50 },
             recipient: Some(address(OLD)),
             amount_sompi: Some(KAS.to_string()),
+            stops: None,
         }];
 
         signer.take(Input::PastEvents { events: past.clone(), reason: "from a backup".to_owned() });

@@ -128,7 +128,7 @@ fn the_first_cancel_of_each_person_is_noted() {
 }
 
 #[test]
-fn invariant_22_a_stop_outlasts_its_guardians_key_until_the_name_leaves_the_guardians() {
+fn invariant_22_a_stop_outlasts_its_guardians_key_and_name() {
     for (about, code) in [(None, DenialCode::Frozen), (Some(event(1)), DenialCode::RefusedByGuardian)] {
         let mut signer = Signer::with_policy(1, Q2, guarded());
         signer.take(Input::Ruling(stop(&signer, "anna", about.as_ref())));
@@ -139,16 +139,17 @@ fn invariant_22_a_stop_outlasts_its_guardians_key_until_the_name_leaves_the_guar
 
         let mut without = with_new_key();
         without.restrictions.guardians.retain(|name| name != "anna");
+        signer.take(Input::Policy(without.clone()));
+        assert_eq!(stopped_as(&signer, 1), Some(code));
+
+        without.restrictions.lifted.push(signer.coordinator.stops()[0].hash);
         signer.take(Input::Policy(without));
         assert_eq!(stopped_as(&signer, 1), None);
-
-        signer.take(Input::Policy(with_new_key()));
-        assert_eq!(stopped_as(&signer, 1), None, "the stop does not return with the name");
     }
 }
 
 #[test]
-fn an_administrator_brings_back_the_veto_or_freeze_of_a_replaced_key_only_for_a_guardian() {
+fn an_administrator_brings_back_the_veto_or_freeze_of_a_replaced_key_only_with_its_signature() {
     let mut signer = Signer::with_policy(1, Q2, with_new_key());
     let ruling = stop(&signer, "anna", None);
     let forged = crate::Ruling { signature: [1; 64], ..ruling.clone() };
@@ -157,7 +158,6 @@ fn an_administrator_brings_back_the_veto_or_freeze_of_a_replaced_key_only_for_a_
     };
 
     assert_eq!(saved(&forged, "anna"), Some(Ignored::VerifyFailed));
-    assert_eq!(saved(&ruling, "stranger"), Some(Ignored::UnknownPerson));
     assert_eq!([saved(&ruling, "anna"), saved(&ruling, "anna")], [None, Some(Ignored::Duplicate)]);
     assert_eq!(stopped_as(&signer, 1), Some(DenialCode::Frozen));
 }

@@ -95,6 +95,9 @@ pub enum DenialCode {
     RefusedByGuardian,
     /// Held: a guardian has frozen the group. `allowed` is the hash of the freeze.
     Frozen,
+    /// Held: the deadline has passed by this member's clock or by the time of the chain, but not by both. Synchronise the
+    /// host's clock.
+    ClocksDisagree,
 }
 
 impl Verdict {
@@ -134,7 +137,8 @@ impl DenialCode {
             | Self::Wait
             | Self::Baseline
             | Self::RefusedByGuardian
-            | Self::Frozen => true,
+            | Self::Frozen
+            | Self::ClocksDisagree => true,
             Self::SourceUnknown
             | Self::AmountZero
             | Self::AmountUnpayable

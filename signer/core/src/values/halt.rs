@@ -5,7 +5,13 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use strum::{IntoStaticStr, VariantNames};
 
-use super::time::UnixSeconds;
+use super::{
+    stop::{CONSOLE, Stop},
+    time::UnixSeconds,
+};
+
+/// Separates the reasons in a halt's text.
+pub(crate) const BETWEEN_REASONS: &str = "; ";
 
 /// Why a signer is halted, and so approves and signs nothing. The halt is stored on disk until it is cleared.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, BorshSerialize, BorshDeserialize, JsonSchema)]
@@ -82,6 +88,8 @@ pub enum InterventionKind {
     PolicyConfirmed,
     /// A new or restored database was declared to have every cancel, veto, freeze and timelock that must still hold.
     RecordsConfirmed,
+    /// A copy of a database was declared to replace its original, so the signer connects to the other members.
+    Rejoined,
 }
 
 /// Why a signer suspects that its database has lost signing records.
@@ -101,12 +109,24 @@ pub enum QuarantineCause {
     SignatureUnknown,
     /// The database is a checkpoint that was created as a backup.
     Backup,
-    /// The data volume is not the one on which the database was created.
+    /// The database is a copy: it is not on the data volume, or not in the files, in which it was created.
     OtherVolume,
-    /// The database lacks writes that were synced to disk.
+    /// The database lacks writes that were synced to disk, as its own counter, another member or the chain shows.
     StoreBehind,
     /// The Kaspa node did not show part of the chain, and no other member can report what the group paid in that part.
     CoinsUnexplained,
+}
+
+impl Halt {
+    /// The stops of a halt from version 0.4, which has only the text.
+    pub fn stops_in_text(&self) -> Vec<Stop> {
+        let stop = |recorded: &str| {
+            let stop = Stop::of_halt(recorded, self.since);
+            let is_command = self.cause == HaltCause::Administrator || stop.by.as_deref() == Some(CONSOLE);
+            if is_command { stop } else { Stop::of_alarm(recorded, self.since) }
+        };
+        self.text.split(BETWEEN_REASONS).map(stop).collect()
+    }
 }
 
 impl HaltCause {

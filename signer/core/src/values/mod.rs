@@ -13,6 +13,7 @@ mod requests;
 mod ruling;
 mod shortage;
 mod signed_policy;
+mod stop;
 mod time;
 mod trouble;
 
@@ -29,5 +30,6 @@ pub use requests::*;
 pub use ruling::*;
 pub use shortage::*;
 pub use signed_policy::*;
+pub use stop::*;
 pub use time::*;
 pub use trouble::*;

@@ -14,7 +14,7 @@ use super::{
     payments::{MAX_ENDED_ROWS, PaymentLabel},
     query_ledger,
 };
-use crate::api::{Api, ledger::with_requests, objections::objections};
+use crate::api::{Api, ledger::with_requests, objections};
 
 pub(super) struct Ended {
     of_ledger: Vec<FeedItem>,
@@ -40,8 +40,12 @@ impl Ended {
         let of_core = times.into_iter().zip(views).collect();
         let ended = Self { of_ledger, of_core, stops: BTreeMap::new() };
         let void = Vec::from_iter(ended.rows().iter().filter(|row| row.is_void).map(|row| row.named.event));
-        let found = objections(api, void.clone()).await.unwrap_or_default();
-        Self { stops: void.into_iter().zip(found).map(|(event, it)| (event, it.stops)).collect(), ..ended }
+        let mut stops = BTreeMap::new();
+        for event in void {
+            let session = api.handle.session(event).await.ok().flatten();
+            stops.extend(session.map(|view| (event, objections::of(&view))));
+        }
+        Self { stops, ..ended }
     }
 
     pub(super) fn section(&self, now: UnixSeconds) -> Markup {

@@ -62,18 +62,15 @@ pub(super) async fn find(api: &Api, overview: &Overview, text: &str) -> Result<S
     let (views, explanations) = explain_all(api, Vec::from_iter(keys.iter().copied())).await?;
     let views = with_requests(api, views).await;
     let times = accepted_at(api, &views).await;
-    let events = Vec::from_iter(views.iter().map(|view| view.event));
-    let mut objections = objections::objections(api, events).await.unwrap_or_default().into_iter();
     let mut payments = Vec::new();
     for (place, (mut view, mut explanation)) in views.into_iter().zip(explanations).enumerate() {
         if let Some(source) = sources.get(&view.event) {
             (view.source, view.id) = (Some(source.clone()), Some(text.to_owned()));
         }
         keys.remove(&view.event);
-        let mut stopped = objections.next().unwrap_or_default().stops;
+        let mut stopped = objections::of(&view);
         match objections::advice(view.state, &stopped) {
             Some(advice) => explanation.text = advice,
-            None if view.state == igra_core::SessionState::Paid => stopped.clear(),
             None => stopped.retain(|stop| !stop.is_named_in(&explanation.text)),
         }
         let accepted = times.get(place).copied().flatten();

@@ -2,7 +2,7 @@
 //! release a quarantine, and end the wait for the predecessor.
 
 use axum::{Json, extract::Path};
-use igra_api::{AdminRequest, ClearHalt, ErrorCode, EventAnswer, GroupAnswer, HaltAnswer};
+use igra_api::{AdminRequest, ClearHalt, ErrorCode, EventAnswer, GroupAnswer, Halt, HaltAnswer};
 use igra_core::{Ignored, Input};
 use igra_tx::EventKey;
 
@@ -27,7 +27,11 @@ pub async fn halt(order: Authorized) -> Result<Json<HaltAnswer>, ApiError> {
     }
     let group = api.handle.group().await?;
     let members = group.members.into_iter().map(|member| member.name).collect();
-    Ok(Json(HaltAnswer::new(api.identity.member.clone(), group.halt.map(Into::into), members)))
+    Ok(Json(HaltAnswer::new(
+        api.identity.member.clone(),
+        group.halt.map(|halt| Halt::new(halt, group.halt_stops)),
+        members,
+    )))
 }
 
 /// Cancels a payment request. It ends as expired, cancelled or void, or as paid if the cancel comes too late.
@@ -75,6 +79,11 @@ pub async fn clear_halt(Authorized { api, caller, body }: Authorized) -> Result<
 /// Ends the quarantine. The administrator declares that the signing records are complete.
 pub async fn release_quarantine(order: Authorized) -> Result<Json<GroupAnswer>, ApiError> {
     run_command(&order.api, Input::ReleaseQuarantine { reason: reason_of(&order)? }).await
+}
+
+/// The administrator declares that the original of this signer's database will never run again.
+pub async fn rejoin(order: Authorized) -> Result<Json<GroupAnswer>, ApiError> {
+    run_command(&order.api, Input::Rejoin { reason: reason_of(&order)? }).await
 }
 
 /// The administrator declares that the database has every cancel, veto, freeze and timelock that must still apply.
@@ -145,7 +154,7 @@ pub(crate) fn with_caller(caller: Option<&str>, reason: &str) -> Result<String, 
     if reason.chars().any(char::is_control) {
         return Err(reason_missing("the reason must not contain line breaks or other control characters"));
     }
-    // A halt joins its reasons with "; ", so a caller could otherwise forge a reason from the Unix socket.
+    // Version 0.4 splits a halt's text at "; ", so a caller could otherwise forge a reason from the Unix socket.
     let reason = reason.replace(&format!("; {AT_THE_SOCKET}: "), &format!(", {AT_THE_SOCKET}: "));
     Ok(match caller {
         Some(name) => format!("{name}: {reason}"),

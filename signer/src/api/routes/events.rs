@@ -22,6 +22,8 @@ use crate::{
 };
 
 const DEFAULT_PAGE: usize = 50;
+const UNKNOWN_STOPS: &str = "This id is void, so it can never be paid. This member does not know whether somebody \
+                             has stopped the request, so do not request the payment again before you know.";
 
 /// Submits a payment request. Sending the same one again is harmless, and returns its state.
 pub async fn submit(Authorized { api, caller, body }: Authorized) -> Result<Response, ApiError> {
@@ -39,8 +41,8 @@ pub async fn event(State(api): State<Api>, Path(key): Path<String>) -> Result<Js
 
 /// Adds `rejected` to the 404. A member stores no request that it rejects, but a client may want to replace one.
 async fn with_rejection(api: &Api, event: EventKey, unknown: ApiError) -> ApiError {
-    match objections::objections(api, vec![event]).await.and_then(|mut found| found.pop()) {
-        Some(found) => unknown.with("rejected", found.is_rejected),
+    match objections::rejections(api, vec![event]).await.and_then(|mut found| found.pop()) {
+        Some(is_rejected) => unknown.with("rejected", is_rejected),
         None => unknown,
     }
 }
@@ -49,7 +51,9 @@ pub(crate) async fn explained(api: &Api, event: EventKey) -> Result<Json<EventAn
     let (session, mut explanation) = api.handle.explain(event).await?.ok_or_else(ApiError::unknown_event)?;
     let answer = answers(api, vec![session]).await.remove(0);
     let stopped = answer.all_stops();
-    if answer.state == SessionState::Void && !answer.is_known() && answer.rejected != Some(true) {
+    if answer.state == SessionState::Void && answer.stops.is_none() {
+        explanation.text = UNKNOWN_STOPS.to_owned();
+    } else if answer.state == SessionState::Void && !answer.is_known() && answer.rejected != Some(true) {
         explanation.text = format!(
             "{}This id is void, so it can never be paid, but this member has no request for it: if the id is \
              mistyped, a refund or replacement pays twice.",

@@ -22,7 +22,7 @@ async fn admin_commands_need_the_role_admin_and_a_reason_and_report_nothing_to_d
         assert_eq!((status, refused(&body)), (StatusCode::BAD_REQUEST, expected), "{bad}");
     }
     let group = api.send(Method::GET, "/v1/group", Some(ADMIN), "").await.json();
-    assert_eq!(group["halt"], json!({"cause": "own_key", "text": "it broke", "since": 5}));
+    assert_eq!(group["halt"], json!({"cause": "own_key", "text": "it broke", "since": 5, "stops": []}));
     let stale = json!({"reason": "the disk was replaced", "halt": "something else"}).to_string();
     for unread in [&stale, &reason] {
         let (status, body) = order("/v1/halt/clear", ADMIN, unread).await;

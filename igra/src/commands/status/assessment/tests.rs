@@ -80,7 +80,7 @@ fn the_next_step_is_for_the_cause_that_must_be_fixed_first() {
         ([Lost, Lost, Unconfirmed], "igra recover treasury -n pay --context east --keys keys --from backups"),
         ([Lost, Unconfirmed, Well], "igra status treasury -n pay --context east --member alpha"),
         ([Recovering, Recovering, Gone], "igra recover"),
-        ([Misleading, Misleading, Misleading], "igra status"),
+        ([Misleading, Misleading, Misleading], "igra resume"),
         ([Lost, Sweeping, Gone], "kubectl describe statefulset treasury-gamma"),
         ([Lost, Lost, Gone], "igra recover"),
         ([Lost, Gone, Gone], "kubectl describe statefulset treasury-beta -n pay --context east"),
@@ -225,7 +225,7 @@ fn assessment_with_funds(
 
 fn health(name: &str, is: Is) -> Result<Health> {
     let no_node = format!("kaspad-{name} has not responded for {} seconds", name.len());
-    let by_recovery = format!("halted (manual): console: {}", diagnosis::RECOVERY_HALT);
+    let by_recovery = format!("halted (manual): console: {}", igra_api::StopKind::Recovery.hold_reason(None));
     let by_token = format!("halted (manual): bo-halt: ; to see why: {by_recovery}; {LOST}");
     let (check, status, message) = match is {
         Is::Well => (ALARM, "pass", ""),

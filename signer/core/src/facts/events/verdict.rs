@@ -48,6 +48,14 @@ impl<R: Rules> Facts<'_, R> {
         self.policy.rules.deadline(event, dates.seen).into_iter().chain(kept).min()
     }
 
+    /// Holds a request whose deadline has passed by one clock and not by the other. It is neither paid nor voided.
+    fn held_by_clocks(&self, event: &VerifiedEvent, dates: Dates) -> Option<Verdict> {
+        let latest = self.setup.latest;
+        let deadline = self.deadline_of(event, dates).filter(|deadline| latest > *deadline)?;
+        let denial = Denial::new(DenialCode::ClocksDisagree, "deadline", latest.0, deadline.0);
+        Some(Verdict::Hold { denial, until: None })
+    }
+
     /// The policy's verdict under the stored deadline. A request that may have been paid in a gap is held instead,
     /// unless the policy denies it before its deadline.
     pub(crate) fn evaluate_policy(
@@ -83,6 +91,7 @@ impl<R: Rules> Facts<'_, R> {
                 let by_volume = (verdict != Verdict::Allow).then_some(verdict);
                 self.held_by_veto_or_tier(event, dates.seen, now)
                     .or(by_volume)
+                    .or_else(|| self.held_by_clocks(event, dates).filter(|_| !approved))
                     .or_else(by_baseline)
                     .or_else(|| self.held_as_surplus(&event.payment, approved, beside))
                     .unwrap_or(Verdict::Allow)

@@ -23,6 +23,7 @@ impl<R: Rules> Facts<'_, R> {
             || self.readiness.quarantine.is_some()
             || self.asks_for_history()
             || self.has_stops()
+            || self.has_unmarked_stop()
     }
 
     pub(crate) fn waiting_after(&self, told: Option<EventKey>) -> BTreeSet<EventKey> {

@@ -42,7 +42,7 @@ impl<R: Rules> Facts<'_, R> {
         avoid: &BTreeSet<Outpoint>,
         must_share: &[&Proposal],
     ) -> Result<Proposal, DraftError> {
-        let tags = self.readiness.served_tags();
+        let tags = self.tags_to_carry();
         let anchored = Vec::from_iter(must_share.iter().map(|approved| self.with_anchors(approved)));
         let must_share = &Vec::from_iter(anchored.iter().map(|approved| &**approved));
         let order = Draft { purpose, tags: &tags, limits: &self.policy.fee, avoid, must_share };

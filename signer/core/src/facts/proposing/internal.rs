@@ -71,6 +71,15 @@ impl<R: Rules> Facts<'_, R> {
         all_in: impl Fn(&BTreeSet<Outpoint>) -> bool,
         purpose: &Purpose<'_>,
     ) -> InternalDraft {
+        self.draft_avoiding(all_in, |avoid| self.draft(*purpose, avoid, &[]))
+    }
+
+    /// The same, with a function that drafts the proposal without the given UTXOs.
+    pub(crate) fn draft_avoiding(
+        &self,
+        all_in: impl Fn(&BTreeSet<Outpoint>) -> bool,
+        draft: impl FnOnce(&BTreeSet<Outpoint>) -> Result<Proposal, DraftError>,
+    ) -> InternalDraft {
         // A signed transaction that needs a fee bump reserves nothing, so it may be drafted again.
         let taken = |tracked: &Tracked| self.awaits_acceptance(tracked) && self.may_be_accepted(tracked);
         let held = |tracked: &Tracked| {
@@ -89,6 +98,6 @@ impl<R: Rules> Facts<'_, R> {
             }
             avoid = signed;
         }
-        InternalDraft::Draft(self.draft(*purpose, &avoid, &[]))
+        InternalDraft::Draft(draft(&avoid))
     }
 }

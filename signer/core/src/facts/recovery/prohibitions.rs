@@ -8,9 +8,10 @@
 use crate::{facts::Facts, prelude::*};
 
 impl<R: Rules> Facts<'_, R> {
-    /// The state of the prohibitions after a cause for quarantine is found. A repeated cause undoes no confirmation.
+    /// The state of the prohibitions after a cause for quarantine is found. Only a confirmation since this start outlasts
+    /// it, because the database may be a copy from an earlier quarantine.
     pub(crate) fn prohibitions_after(&self, cause: QuarantineCause) -> Prohibitions {
-        if self.readiness.quarantine.as_ref().is_some_and(|it| it.causes.contains(&cause)) {
+        if self.readiness.is_recovering() {
             return self.readiness.prohibitions;
         }
         let is_by_igra = |record: &ChainRecord| record.by_group && record.link.is_some();
@@ -61,15 +62,19 @@ impl<R: Rules> Facts<'_, R> {
         if !R::holds(Rule::StopsShared) {
             return self.peers.ability(peer).is_some_and(|ability| ability.trouble().is_none());
         }
-        self.peers.known.get(&peer).zip(self.readiness.own_tag()).is_some_and(|(peer, tag)| {
-            peer.stops.next_question(tag).is_none() && !peer.stops.unadopted().any(|it| self.lacks_stop(it))
-        })
+        self.has_listed_stops(peer)
+            && !self.peers.known[&peer].stops.unadopted().any(|it| self.lacks_stop(it))
+    }
+
+    pub(crate) fn has_listed_stops(&self, peer: MemberIndex) -> bool {
+        let known = self.peers.known.get(&peer).zip(self.readiness.own_tag());
+        known.is_some_and(|(peer, tag)| peer.stops.in_force.next_question(tag).is_none())
     }
 
     /// The request for the next page of a peer's cancels, vetoes and freezes, while this member may have lost its own.
     pub(crate) fn stops_request_for(&self, peer: MemberIndex) -> Option<AskStops> {
         let asks = self.readiness.prohibitions != Prohibitions::Kept;
         let tag = self.readiness.own_tag().filter(|_| asks && R::holds(Rule::StopsShared))?;
-        self.peers.known.get(&peer)?.stops.next_question(tag)
+        self.peers.known.get(&peer)?.stops.in_force.next_question(tag)
     }
 }

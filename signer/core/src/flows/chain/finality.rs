@@ -22,6 +22,7 @@ impl<R: Rules> Coordinator<R> {
             self.end(*event, kind, transaction, record.daa_score);
         }
         self.outbox.forget(&transaction, &mut self.out);
+        self.marks.note_final(tags_of(record), self.setup.me, &mut self.out);
         // Prune twice as many spending-limit entries as were added, so that all old entries are eventually deleted.
         self.policy.forget_spent(
             2 * events.len(),
@@ -74,6 +75,9 @@ impl<R: Rules> Coordinator<R> {
             fee,
         };
         self.out.write(self.archive.keep(Row::tombstone(&event, &tombstone)));
+        if kind == ProposalKind::Void && session.is_some() {
+            self.add_stops(&event, Vec::new());
+        }
         let id = session.as_ref().and_then(|session| session.event.evidence.request_id());
         self.events.recent.add_ended(event, tombstone.utc, id);
         self.out.write(Row::forget_event(&event));

@@ -124,6 +124,7 @@ impl<R: Rules> Coordinator<R> {
             false => self.out.write_all(self.archive.keep_live(Row::accepted(&transaction, &record))),
         }
         accepted_note(transaction, &record).into_iter().for_each(|note| self.out.note(note));
+        self.look_for_marks(transaction, &record);
         let is_strange = !record.by_group && record.pays.is_empty();
         let (by_group, daa_score) = (record.by_group, record.daa_score);
         // The Kaspa node may report a block again without removing it first. The new record replaces the old one.

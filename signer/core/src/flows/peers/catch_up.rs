@@ -39,6 +39,8 @@ impl<R: Rules> Coordinator<R> {
         self.repeat_tag();
         self.repeat_rulings();
         self.exchange_stops();
+        self.ask_for_mark();
+        self.ask_for_request_stops();
         self.ask_for_other_payments();
         // A hold may end and a deadline may pass without any input.
         self.turns.recheck_all();

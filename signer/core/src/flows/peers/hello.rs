@@ -1,6 +1,6 @@
 //! Runs the handshake: sends `Hello` messages to peers, and completes once enough peers have responded.
 
-use crate::{coordinator::Coordinator, prelude::*};
+use crate::{coordinator::Coordinator, parts::marks::number_of, prelude::*};
 
 impl<R: Rules> Coordinator<R> {
     pub(crate) fn count_hellos(&mut self) {
@@ -36,7 +36,9 @@ impl<R: Rules> Coordinator<R> {
     pub(crate) fn on_hello(&mut self, from: MemberIndex, hello: Hello) -> Result<(), Ignored> {
         let answer = hello.standing.answer;
         self.turns.views.report(from, hello.view);
-        self.readiness.active_tags_mut().ask(from, hello.tag.map(Tag::from_bytes));
+        self.readiness
+            .active_tags_mut()
+            .ask(from, hello.tag.map(Tag::from_bytes).filter(|tag| number_of(tag).is_none()));
         self.peers.note_hello(from, hello, &mut self.out);
         self.weigh_statements_of(from);
         self.refresh_tags();

@@ -78,6 +78,9 @@ impl<R: Rules> Coordinator<R> {
             Message::PaidHistory(PaidHistory { page, payments }) => self.on_history(from, page, payments),
             Message::Stops(told) => self.on_stops(from, told),
             Message::AskStops(asked) => self.on_ask_stops(from, asked),
+            Message::Mark(tag) => self.on_mark(from, Tag::from_bytes(tag)),
+            Message::AskRequestStops(asked) => self.on_ask_request_stops(from, asked),
+            Message::RequestStops(page) => self.on_request_stops(from, page),
             Message::Withheld(body) => self.on_withheld(from, body),
             Message::Health(health) => {
                 self.peers.note_health(from, health, self.chain.virtual_daa());

@@ -1,4 +1,4 @@
-//! Proposes *internal* transactions: sweeps, consolidations, and the migration to the successor. They name no request
+//! Proposes *internal* transactions: sweeps, marks, consolidations, and the migration to the successor. They name no request
 //! and pay only the group or its successor. They are approved, signed and followed like payments, but do not count as
 //! progress of a view.
 
@@ -29,8 +29,8 @@ impl<R: Rules> Coordinator<R> {
         true
     }
 
-    /// Drafts the proposal that is needed now and that this signer may approve: a sweep, a migration, or a
-    /// consolidation if neither is needed. If there is a successor, every other round of views is for sweeps.
+    /// Drafts the proposal that is needed now and that this signer may approve: a sweep, a migration, a
+    /// consolidation or a mark, in this order. If there is a successor, every other round of views is for sweeps.
     fn draft_internal(&mut self) -> InternalDraft {
         if !self.chain.synced {
             return InternalDraft::Nothing;
@@ -59,10 +59,11 @@ impl<R: Rules> Coordinator<R> {
             true => self.draft_consolidation(),
             false => self.facts().draft_move_or_consolidation(successor),
         };
-        match other {
-            InternalDraft::Nothing => sweep,
-            other => other,
+        if matches!(other, InternalDraft::Later | InternalDraft::Draft(Ok(_))) {
+            return other;
         }
+        // Each of the others would have carried the marks.
+        self.facts().draft_mark()
     }
 
     /// Drafts the next consolidation for a large payment, once the wallet shows the result of the last one.

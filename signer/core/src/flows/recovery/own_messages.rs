@@ -11,8 +11,12 @@ impl<R: Rules> Coordinator<R> {
         envelope: &[u8],
     ) -> Result<(), Ignored> {
         let message = Message::decode(header.kind, body);
-        if let Some(Message::Audit(head)) = message {
-            self.audit.check_own_head(header.epoch, head, &self.archive, &mut self.out);
+        if let Some(Message::Audit(head)) = message
+            && self.audit.check_own_head(header.epoch, head, &self.archive, &mut self.out)
+            && header.epoch < self.out.epoch
+            && header.epoch >= self.readiness.recovered_below
+        {
+            self.on_rolled_back();
         }
         if self.out.is_from_other_copy(header, body) {
             self.on_foreign_epoch(header.epoch);

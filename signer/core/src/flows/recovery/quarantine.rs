@@ -16,6 +16,13 @@ impl<R: Rules> Coordinator<R> {
         self.turns.recheck_all();
     }
 
+    /// Handles a proof, from a peer or from the chain, that the database once had more than it has now.
+    pub(crate) fn on_rolled_back(&mut self) {
+        if !self.readiness.is_recovering() {
+            self.enter_quarantine(QuarantineCause::StoreBehind);
+        }
+    }
+
     /// Drops the assumption that the group is as new as the database. The unread part of the chain becomes a gap.
     pub(crate) fn open_gap_from_start(&mut self) {
         if let Some(unseen) = self.readiness.assumed_through() {
@@ -83,10 +90,25 @@ impl<R: Rules> Coordinator<R> {
         if self.readiness.prohibitions != Prohibitions::Kept {
             let about = "its cancels, vetoes, freezes and timelock".to_owned();
             self.intervene(InterventionKind::RecordsConfirmed, about, reason);
-            self.readiness.set_prohibitions(Prohibitions::Kept, &mut self.out);
+            self.note_confirmed();
             self.leave_quarantine_due();
         }
         Ok(())
+    }
+
+    /// Lets a copy of a database replace its original. The peers then supply the stops that it lacks.
+    pub(crate) fn on_rejoin(&mut self, reason: String) {
+        if self.readiness.is_copy {
+            self.readiness.set_copy(false, &mut self.out);
+            self.intervene(InterventionKind::Rejoined, "its copy of a database".to_owned(), reason);
+        }
+    }
+
+    fn note_confirmed(&mut self) {
+        self.readiness.set_copy(false, &mut self.out);
+        self.readiness.set_prohibitions(Prohibitions::Kept, &mut self.out);
+        self.ask_for_waiting_signatures();
+        self.turns.recheck_all();
     }
 
     pub(crate) fn end_quarantine(&mut self, is_released: bool) {
@@ -99,8 +121,8 @@ impl<R: Rules> Coordinator<R> {
 
     pub(crate) fn leave_quarantine_due(&mut self) {
         // Store that no confirmation is needed, so that a peer may go down during the sweep.
-        if !self.facts().needs_confirmation() {
-            self.readiness.set_prohibitions(Prohibitions::Kept, &mut self.out);
+        if self.readiness.prohibitions != Prohibitions::Kept && !self.facts().needs_confirmation() {
+            self.note_confirmed();
         }
         if self.readiness.quarantine.is_some() && self.facts().missing().is_empty() {
             self.out.note(Note::QuarantineLeft);
@@ -123,6 +145,9 @@ impl<R: Rules> Coordinator<R> {
     pub(crate) fn quarantine_at_start(&mut self, warnings: StoreWarnings, is_behind: bool) {
         if self.readiness.quarantine.is_some() {
             self.open_gap_from_start();
+        }
+        if warnings.backup || warnings.other_volume {
+            self.readiness.set_copy(true, &mut self.out);
         }
         let causes = [
             (warnings.backup, QuarantineCause::Backup),

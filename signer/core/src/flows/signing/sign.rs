@@ -78,7 +78,7 @@ impl<R: Rules> Coordinator<R> {
             self.turns.views.progress();
         } else {
             let fee = self.facts().capped_fee(&proposal);
-            self.signing_records.count_fee(&approval, fee);
+            self.signing_records.count_fee(&approval, fee, crate::parts::marks::is_mark(&proposal));
         }
         let ApprovalRecord { proposal: id, events, promise, .. } = approval;
         events.iter().for_each(|event| self.events.set_blocked(event, None));

@@ -62,17 +62,25 @@ impl Audit {
         self.peers.get(&to).into_iter().for_each(|log| out.relay(to, log.envelope.clone()));
     }
 
-    /// Compares the log with this member's own head report from an earlier epoch, which a peer has sent back.
-    pub(crate) fn check_own_head(&mut self, epoch: u64, head: AuditHead, archive: &Archive, out: &mut Out) {
+    /// Compares the log with this member's own head report from an earlier epoch, which a peer has sent back. Returns
+    /// whether the log has lost that entry.
+    pub(crate) fn check_own_head(
+        &mut self,
+        epoch: u64,
+        head: AuditHead,
+        archive: &Archive,
+        out: &mut Out,
+    ) -> bool {
         let entry = || archive.value(Family::Audit, &AuditEntry::key(head.number));
         if epoch == out.epoch
             || head.number <= self.log.lost
             || entry().is_some_and(|entry| AuditHash::of(&entry) == head.hash)
         {
-            return;
+            return false;
         }
         // `lost` is written together with the audit entry for the alarm.
         self.log.lost = head.number;
         out.alarm(Alarm::OwnLogCut { had: head.number, has: self.log.head.number });
+        true
     }
 }

@@ -9,6 +9,8 @@ use crate::prelude::*;
 
 // Number of refused events that are remembered, so that repeating a refused request adds no audit entry.
 const REFUSED_KEPT: usize = 1_000;
+// The most entries that one step searches for cancels and vetoes.
+const STOPS_READ_AT_ONCE: u64 = 1_000;
 
 #[readonly::make]
 #[derive(Clone, Debug, Default)]
@@ -25,6 +27,10 @@ pub(crate) struct Audit {
     alarmed: BTreeMap<MemberIndex, Millis>,
     refusals: Refusals,
     refused: VecDeque<(EventKey, DenialCode)>,
+    /// The last entry from before this start that was searched for cancels and vetoes, and that number on disk.
+    stops_read: u64,
+    stops_saved: u64,
+    head_at_start: u64,
 }
 
 /// New audit entries that are not written yet, with the state of the log after them.
@@ -45,8 +51,39 @@ impl AuditLog {
 }
 
 impl Audit {
-    pub(crate) fn restore(log: AuditLog, refusals: Refusals, peers: BTreeMap<MemberIndex, PeerLog>) -> Self {
-        Self { log: AuditLog { lost: 0, ..log }, durable: log.head, refusals, peers, ..Self::default() }
+    pub(crate) fn restore(records: &mut Records) -> Self {
+        let log = records.audit;
+        Self {
+            log: AuditLog { lost: 0, ..log },
+            durable: log.head,
+            refusals: std::mem::take(&mut records.refusals),
+            peers: std::mem::take(&mut records.peer_logs),
+            stops_read: records.stops_read,
+            stops_saved: records.stops_read,
+            head_at_start: log.head.number,
+            ..Self::default()
+        }
+    }
+
+    /// Whether entries from before this start may have cancels and vetoes that their requests' records lack.
+    pub(crate) fn has_unread_stops(&self) -> bool {
+        self.stops_read < self.head_at_start
+    }
+
+    /// The next entries that may have such cancels and vetoes. They count as read from now on.
+    pub(crate) fn take_unread_stops(&mut self) -> std::ops::Range<u64> {
+        let first = self.stops_read + 1;
+        self.stops_read = self.head_at_start.min(self.stops_read + STOPS_READ_AT_ONCE).max(self.stops_read);
+        first..self.stops_read + 1
+    }
+
+    /// Stores now and then how far the stops are recorded, so that the next start has little to read.
+    pub(crate) fn save_stops_read(&mut self, out: &mut Out) {
+        let read = if self.has_unread_stops() { self.stops_read } else { self.log.head.number };
+        if read >= self.stops_saved + STOPS_READ_AT_ONCE {
+            self.stops_saved = read;
+            out.write(Row::stops_read(read));
+        }
     }
 
     /// Remembers a refusal at this signer's API. Returns whether it is not a repetition of a recent one.

@@ -83,6 +83,12 @@ impl Peers {
         self.known.values().filter_map(|peer| peer.hello.as_ref())
     }
 
+    /// Whether a member runs the release before this one, which approves no marks.
+    pub(crate) fn has_previous_release(&self, member: &MemberIndex) -> bool {
+        let hello = self.known.get(member).and_then(|peer| peer.hello.as_ref());
+        hello.is_some_and(|hello| igra_group::is_previous_release(&hello.software))
+    }
+
     pub(crate) fn has_quarantined(&self) -> bool {
         self.hellos().any(|hello| hello.tag.is_some())
     }

@@ -10,18 +10,26 @@ const MAX_UNADOPTED: usize = 1_024;
 #[derive(Clone, Debug, Default)]
 pub(crate) struct PeerStops {
     unadopted: BTreeMap<StopKey, NamedStop>,
-    /// The last query that the peer answered, and the key of the last stop in that page. An empty page ends the list.
-    answered: Option<(AskStops, Option<StopKey>)>,
+    /// The peer's list of the stops that are in force.
+    pub in_force: Listing,
+    /// The peer's list of who has stopped past requests.
+    pub of_requests: Listing,
 }
+
+/// The last query that a peer answered, and the key of the last entry in that page. An empty page ends the list.
+#[derive(Clone, Copy, Debug, Default)]
+pub(crate) struct Listing(Option<(AskStops, Option<StopKey>)>);
 
 impl PeerStops {
     pub(crate) fn unadopted(&self) -> impl Iterator<Item = &NamedStop> {
         self.unadopted.values()
     }
+}
 
-    /// The next query for stops under this quarantine tag. None if the peer has listed all its stops.
-    pub(crate) fn next_question(&self, tag: Tag) -> Option<AskStops> {
-        match self.answered.filter(|(asked, _)| asked.tag == *tag.as_bytes()) {
+impl Listing {
+    /// The next query under this quarantine tag. None if the peer has listed everything.
+    pub(crate) fn next_question(self, tag: Tag) -> Option<AskStops> {
+        match self.0.filter(|(asked, _)| asked.tag == *tag.as_bytes()) {
             Some((asked, last)) => Some(AskStops { after: Some(last?), ..asked }),
             None => Some(AskStops { tag: *tag.as_bytes(), after: None }),
         }
@@ -53,6 +61,15 @@ impl Peers {
     }
 
     pub(crate) fn note_page_of_stops(&mut self, from: MemberIndex, asked: AskStops, last: Option<StopKey>) {
-        self.peer(from).stops.answered = Some((asked, last));
+        self.peer(from).stops.in_force = Listing(Some((asked, last)));
+    }
+
+    pub(crate) fn note_page_of_request_stops(
+        &mut self,
+        from: MemberIndex,
+        asked: AskStops,
+        last: Option<StopKey>,
+    ) {
+        self.peer(from).stops.of_requests = Listing(Some((asked, last)));
     }
 }

@@ -47,7 +47,15 @@ pub(crate) struct Readiness {
     pub delay: Option<igra_group::Period>,
     /// A value derived from this member's key. It is stored with a confirmed policy, so a forged database lacks it.
     stamp: Option<igra_group::Digest>,
-    halt_reasons: HaltReasons,
+    /// The alarms, commands and holds that `halt` consists of.
+    pub halt_stops: HaltStops,
+    /// The database is a copy whose original may still run, so this signer stays disconnected from its peers.
+    pub is_copy: bool,
+    /// `prohibitions` has been `Lost` since this start. A database is rolled back only between two starts, so whatever
+    /// has restored the prohibitions since then answers each further sign of the same loss.
+    pub has_doubted: bool,
+    /// A quarantine has dealt with all that the database lost of the epochs below this one.
+    pub recovered_below: u64,
     /// How often this process jumped to a higher epoch because its database had lost one.
     epoch_jumps: u8,
     /// Random bytes for a quarantine tag were requested and have not arrived yet.
@@ -58,8 +66,11 @@ pub(crate) struct Readiness {
 impl Readiness {
     pub(crate) fn restore<R: Rules>(records: &mut Records, setup: &Setup<R>, out: &mut Out) -> Self {
         let mut readiness = Self {
+            halt_stops: take(&mut records.halt_stops).restore(records.halt.as_ref()),
             halt: records.halt.take(),
-            halt_reasons: take(&mut records.halt_reasons),
+            is_copy: records.is_copy,
+            has_doubted: records.prohibitions == Prohibitions::Lost,
+            recovered_below: records.past.map_or(0, |past| past.swept_from),
             interventions: take(&mut records.interventions),
             first_start: records.first_start.unwrap_or_default(),
             quarantine: records.quarantine.take(),

@@ -67,7 +67,8 @@ impl Readiness {
         let (quarantine, sink) = needy.zip(sink).ok_or(Ignored::NothingToDraw)?;
         let tag = Tag::from_bytes(tagged_hash(TAG_TAG, &[random.as_slice(), sink.as_bytes()].concat()));
         quarantine.tag = Some(tag);
-        self.past.swept_from = out.epoch;
+        self.note_swept_from(out.epoch);
+        let quarantine = self.quarantine.as_ref().expect("it has just got its tag");
         out.write_all([Row::quarantine(quarantine), Row::past(&self.past)]);
         out.note(Note::TagDrawn { tag });
         Ok(())
@@ -76,14 +77,34 @@ impl Readiness {
     /// Ends the quarantine. After an administrator's release, the approvals of earlier epochs count as swept.
     pub(crate) fn end_quarantine(&mut self, is_released: bool, out: &mut Out) {
         if is_released {
-            self.past.swept_from = out.epoch;
+            self.note_swept_from(out.epoch);
         }
         self.quarantine = None;
+        self.set_copy(false, out);
         self.set_prohibitions(Prohibitions::Kept, out);
         out.write_all([Row::past(&self.past), Row::end_quarantine()]);
     }
 
+    fn note_swept_from(&mut self, epoch: u64) {
+        self.past.swept_from = epoch;
+        if self.has_doubted {
+            self.recovered_below = epoch;
+        }
+    }
+
+    /// Whether the present quarantine already deals with everything that the database lost before this start.
+    pub(crate) fn is_recovering(&self) -> bool {
+        self.quarantine.is_some() && self.has_doubted
+    }
+
+    pub(crate) fn set_copy(&mut self, is_copy: bool, out: &mut Out) {
+        if std::mem::replace(&mut self.is_copy, is_copy) != is_copy {
+            out.write(if is_copy { Row::copy() } else { Row::rejoined() });
+        }
+    }
+
     pub(crate) fn set_prohibitions(&mut self, state: Prohibitions, out: &mut Out) {
+        self.has_doubted |= state == Prohibitions::Lost;
         if std::mem::replace(&mut self.prohibitions, state) != state {
             out.write(if state == Prohibitions::Kept {
                 Row::prohibitions_kept()

@@ -77,7 +77,7 @@ impl Rulings {
         out.write_all(self.all.remove(id).as_ref().map(Row::forget_ruling));
     }
 
-    pub(crate) fn forget_name(&mut self, id: &RulingId, out: &mut Out) {
+    fn forget_name(&mut self, id: &RulingId, out: &mut Out) {
         let named = self.guardians.remove(id).and(self.all.get(id));
         out.write_all(named.map(|ruling| Row::forget_guardian(&ruling_hash(ruling))));
     }

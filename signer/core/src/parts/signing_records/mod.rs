@@ -19,6 +19,7 @@ pub(crate) struct ApprovedFee {
     pub proposal: ProposalId,
     pub approved: UnixSeconds,
     pub fee: Sompi,
+    pub is_mark: bool,
 }
 
 /// The proposals that bind this signer: those that it has approved, or has asked the key to sign.
@@ -137,9 +138,9 @@ impl SigningRecords {
         self.own.remove(id)
     }
 
-    pub(crate) fn count_fee(&mut self, approval: &ApprovalRecord, fee: Sompi) {
+    pub(crate) fn count_fee(&mut self, approval: &ApprovalRecord, fee: Sompi, is_mark: bool) {
         let ApprovalRecord { promise, proposal, utc, .. } = *approval;
-        self.fees.push(ApprovedFee { promise, proposal, approved: utc, fee });
+        self.fees.push(ApprovedFee { promise, proposal, approved: utc, fee, is_mark });
     }
 
     /// Drops the fees that no longer count against the cap. The next start need not read their approvals.

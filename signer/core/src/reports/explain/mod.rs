@@ -226,6 +226,13 @@ impl PaymentContext<'_> {
             DenialCode::Baseline => return self.awaits_timelock(denial),
             DenialCode::VolumeExceeded if rule == KEEPS_LOW => return self.exceeds_spare(denial),
             DenialCode::RefusedByGuardian | DenialCode::Frozen => return self.vetoed_or_frozen(denial),
+            DenialCode::ClocksDisagree => (
+                Reason::Held,
+                format!(
+                    "The clock of {me} and the time of the chain disagree on whether the request's deadline has \
+                     passed, so it is neither paid nor voided: synchronise that host's clock with NTP."
+                ),
+            ),
             DenialCode::Unproven if actual == "unknown_source" => (
                 Reason::ApproversMissing,
                 "The request's source is no longer in the policy: restore the source under the same name, or \

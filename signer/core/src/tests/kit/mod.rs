@@ -174,8 +174,7 @@ impl Signer {
 
     pub(crate) fn of(group: Group, me: u8, policy: Policy) -> Self {
         let (me, disk) = (MemberIndex(me), Arc::new(Disk::default()));
-        let mut records = Records::default();
-        records.journal = Some(disk.clone());
+        let records = Records { journal: Some(disk.clone()), ..Records::default() };
         let (coordinator, step) =
             Coordinator::restore(group.clone(), me, policy, TIMING, records, StoreWarnings::default(), START);
         let rows = crate::Rows::new();

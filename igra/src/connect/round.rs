@@ -1,0 +1,78 @@
+//! Asks several members at once, so that one that hangs delays a command only once, and only briefly.
+
+use std::{future::pending, time::Duration};
+
+use anyhow::Result;
+use futures::future::join_all;
+use igra_api::Refusal;
+use tokio::sync::watch;
+
+use crate::connect::Signer;
+
+/// How long a request may still take once enough other members have responded. Its member then counts as silent.
+pub(super) const GRACE: Duration = Duration::from_secs(2);
+
+/// One question to several members.
+pub struct Round {
+    /// The number of responses that are missing before nobody waits for long.
+    missing: watch::Sender<usize>,
+}
+
+/// What a member's calls see of the round that they belong to.
+pub(super) struct Others(watch::Receiver<usize>);
+
+/// Reads from each member. One response is enough to give up on a member that hangs.
+pub async fn ask_each<T>(
+    signers: &mut [Signer],
+    ask: impl AsyncFn(&mut Signer) -> Result<T>,
+) -> Vec<Result<T>> {
+    Round::needing(1).ask_each(signers, ask).await
+}
+
+impl Round {
+    pub fn needing(responses: usize) -> Self {
+        Self { missing: watch::Sender::new(responses) }
+    }
+
+    /// For a command, which must not skip a slow member while too few others have it.
+    pub fn needing_majority_of(members: usize) -> Self {
+        Self::needing(members / 2 + 1)
+    }
+
+    /// The results are in the order of the signers.
+    pub async fn ask_each<T>(
+        &self,
+        signers: &mut [Signer],
+        ask: impl AsyncFn(&mut Signer) -> Result<T>,
+    ) -> Vec<Result<T>> {
+        join_all(signers.iter_mut().map(|signer| self.ask(signer, &ask))).await
+    }
+
+    /// One member's part in the round.
+    pub async fn ask<T>(
+        &self,
+        signer: &mut Signer,
+        ask: impl AsyncFnOnce(&mut Signer) -> Result<T>,
+    ) -> Result<T> {
+        signer.others = Some(Others(self.missing.subscribe()));
+        let answer = ask(signer).await;
+        signer.others = None;
+        if answer.as_ref().err().is_none_or(|error| error.is::<Refusal>()) {
+            self.missing.send_modify(|missing| *missing = missing.saturating_sub(1));
+        }
+        answer
+    }
+}
+
+impl Others {
+    /// False if the round was abandoned.
+    pub(super) fn are_asked(&self) -> bool {
+        self.0.has_changed().is_ok()
+    }
+
+    pub(super) async fn until_enough(&mut self) {
+        if self.0.wait_for(|missing| *missing == 0).await.is_err() {
+            pending().await
+        }
+    }
+}

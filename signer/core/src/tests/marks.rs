@@ -1,0 +1,71 @@
+//! Tests that a stop leaves one mark on the chain, and that a member which has lost the stop notices that mark.
+
+use igra_group::Digest;
+use igra_tx::ProposalKind;
+
+use super::{kit::Trio, *};
+use crate::{HaltCause, QuarantineView, StopKind};
+
+const KAS: u64 = 100_000_000;
+
+#[test]
+fn a_halted_group_makes_one_mark_from_its_smallest_utxo() {
+    let mut trio = trio();
+
+    halt_all(&mut trio, "anna: a theft");
+    assert!(trio.members[0].coordinator.view().has_unmarked_stop);
+    trio.run(30_000);
+
+    let [mark] = trio.of_kind(ProposalKind::Sweep)[..] else { panic!("{:?}", trio.accepted) };
+    assert_eq!((mark.inputs.len(), mark.inputs[0].amount, mark.tags().len()), (1, Sompi(5 * KAS), 3));
+    assert!(trio.members.iter().all(|member| !member.coordinator.view().has_unmarked_stop));
+}
+
+#[test]
+fn a_member_that_finds_a_later_mark_of_its_own_needs_a_confirmation() {
+    let (mut trio, mut reverted, mut stranger) = (trio(), trio(), trio());
+    halt_all(&mut trio, "anna: a theft");
+    trio.run(5_000);
+    let mark = trio.of_kind(ProposalKind::Sweep)[0];
+    stranger.members[0].take(Input::MarkKey(Digest([9; 32])));
+
+    let finds = [&mut reverted, &mut stranger].map(|group| {
+        group.members[0].accept(1, 200_000, 200_000, &[mark]);
+        group.members[0]
+            .coordinator
+            .view()
+            .quarantine
+            .as_ref()
+            .is_some_and(QuarantineView::needs_confirmation)
+    });
+
+    assert_eq!(finds, [true, false]);
+    assert!(trio.members.iter().all(|member| member.coordinator.view().quarantine.is_none()));
+}
+
+#[test]
+fn an_alarm_or_a_hold_allows_no_mark() {
+    let (mut held, mut alarmed) = (trio(), trio());
+
+    halt_all(&mut held, &format!("console: {}", StopKind::Recovery.hold_reason(None)));
+    for member in &mut alarmed.members {
+        let (coordinator, now) = (&mut member.coordinator, member.now.utc);
+        coordinator.readiness.halt_for(HaltCause::SecondCopy, "a second copy", now, &mut coordinator.out);
+    }
+
+    for mut trio in [held, alarmed] {
+        halt_all(&mut trio, "anna: a theft");
+        trio.run(10_000);
+        assert_eq!(trio.accepted, []);
+    }
+}
+
+fn trio() -> Trio {
+    let mut trio = Trio::new(&policy(), &[100 * KAS, 5 * KAS]);
+    (0..3).for_each(|member| trio.give(member, Input::MarkKey(Digest([member; 32]))));
+    trio
+}
+
+fn halt_all(trio: &mut Trio, reason: &str) {
+    (0..3).for_each(|member| trio.give(member, Input::Halt { reason: reason.to_owned() }));
+}
