@@ -130,6 +130,9 @@ impl Checks {
                 | Message::Stops(_)
                 | Message::AskStops(_)
                 | Message::Withheld(_)
+                | Message::Mark(_)
+                | Message::AskRequestStops(_)
+                | Message::RequestStops(_)
                 | Message::PaidHistory(_)
                 | Message::Audit(_),
             ) => {}
@@ -168,6 +171,7 @@ impl Checks {
             Some(Message::Propose(propose)) => Proposal::decode(&propose.proposal).ok(),
             Some(Message::Body(body)) => Proposal::decode(&body.proposal).ok(),
             Some(Message::Hello(hello)) => return self.own.announced(hello.tag),
+            Some(Message::Mark(tag)) => return self.own.asked_for_mark(tag),
             _no_proposal => None,
         };
         self.bodies.extend(proposal.map(|proposal| (proposal.id(), proposal)));

@@ -43,6 +43,7 @@ mod scenario;
 mod second_copy;
 mod shrink;
 mod signatures;
+mod snapshots;
 mod stopped;
 mod stops;
 mod story;

@@ -3,7 +3,7 @@
 use igra_core::{
     BlockId, Coordinator, Input, Millis, Now, Policy, Records, Step, StoreWarnings, rules::Rules,
 };
-use igra_group::MemberIndex;
+use igra_group::{Digest, MemberIndex};
 use rand::Rng;
 
 use crate::{
@@ -135,7 +135,10 @@ impl<R: Rules> World<R> {
         if self.signers[&member].coordinator.is_none() {
             return;
         }
-        self.plan_tick(member);
+        self.input(member, Input::MarkKey(Digest([member.0; 32])));
+        if self.signers[&member].coordinator.as_ref().is_some_and(Coordinator::is_copy) {
+            self.input(member, Input::Rejoin { reason: "the backup replaces the disk".to_owned() });
+        }
         if self.scenario.oversight.owners {
             self.read_policy(member);
         }

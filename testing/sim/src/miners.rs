@@ -40,6 +40,7 @@ impl<R: Rules> World<R> {
         self.part();
         self.confirm_stores();
         self.replace_next_disk();
+        self.revert_if_marked();
         self.resume_members();
         self.release_swept();
         self.confirm_policies();

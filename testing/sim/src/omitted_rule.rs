@@ -69,8 +69,10 @@ pub enum OmittedRule {
     WithheldOff,
     /// Members keep their cancels to themselves.
     StopsSharedOff,
-    /// A new key for a guardian lifts the guardian's stops.
+    /// A guardian's stops end with a new key, or with the guardian's removal.
     GuardianNameOff,
+    /// A member ignores the marks on the chain.
+    MarksOff,
     /// The payments that peers report from a gap count against no limit.
     HistoryAmountsOff,
     /// The wall clock is never compared with the chain.
@@ -107,6 +109,7 @@ impl OmittedRule {
             OmittedRule::WithheldOff => Some(Rule::Withheld),
             OmittedRule::StopsSharedOff => Some(Rule::StopsShared),
             OmittedRule::GuardianNameOff => Some(Rule::GuardianName),
+            OmittedRule::MarksOff => Some(Rule::Marks),
             OmittedRule::HistoryAmountsOff => Some(Rule::HistoryAmounts),
             OmittedRule::ChainTimeOff => Some(Rule::ChainTime),
         }

@@ -13,6 +13,8 @@ use crate::feed::policy;
 pub(crate) struct OwnTransactions {
     /// Tags that a member told the others.
     announced: BTreeSet<Tag>,
+    /// The marks that a member asked for.
+    marks: BTreeSet<Tag>,
     /// Some node did not show all of the chain, or showed it again. Its signer may then think that a coin lacks a tag.
     pub unsure: bool,
 }
@@ -20,6 +22,10 @@ pub(crate) struct OwnTransactions {
 impl OwnTransactions {
     pub fn announced(&mut self, tag: Option<[u8; 32]>) {
         self.announced.extend(tag.map(Tag::from_bytes));
+    }
+
+    pub fn asked_for_mark(&mut self, tag: [u8; 32]) {
+        self.marks.insert(Tag::from_bytes(tag));
     }
 
     /// Checks the group's transactions in the present chain, oldest first. `sound` is the number of members that have
@@ -34,7 +40,16 @@ impl OwnTransactions {
         if !self.unsure {
             self.sweeps_are_needed(&own)?;
         }
-        fees_are_bounded(group, sound, &own)
+        let (marks, others): (Vec<_>, Vec<_>) = own.into_iter().partition(|signed| self.is_mark(signed));
+        fees_are_bounded(group, sound, &marks).and(fees_are_bounded(group, sound, &others))
+    }
+
+    fn is_mark(&self, signed: &SignedTransaction) -> bool {
+        let (proposal, tags) = (&signed.proposal, signed.proposal.tags());
+        proposal.kind == ProposalKind::Sweep
+            && proposal.inputs.len() <= 2
+            && !tags.is_empty()
+            && tags.is_subset(&self.marks)
     }
 
     fn sweeps_are_needed(&self, own: &[&SignedTransaction]) -> Result<(), String> {
@@ -47,7 +62,8 @@ impl OwnTransactions {
             let creators = proposal.inputs.iter().map(|coin| above(&coin.outpoint.transaction));
             let idle = creators.filter(|creator| carries.is_subset(creator)).count();
             // One coin may help to pay the fee for the others.
-            if proposal.kind == ProposalKind::Sweep && (idle > 1 || idle == proposal.inputs.len()) {
+            let is_idle = idle > 1 || idle == proposal.inputs.len();
+            if proposal.kind == ProposalKind::Sweep && is_idle && !self.is_mark(signed) {
                 return Err(format!("{:?} sweeps coins under no tag that they lack", signed.id()));
             }
             let inherited = proposal.inputs.iter().flat_map(|coin| above(&coin.outpoint.transaction));

@@ -33,12 +33,20 @@ pub(crate) struct Rulings {
     yeses: BTreeMap<(EventKey, Sompi), BTreeSet<String>>,
     stops: BTreeMap<Digest, Says>,
     lifted: Vec<Digest>,
+    is_guardian_removed: bool,
 }
 
 impl Default for Rulings {
     fn default() -> Self {
-        let (asked, yeses, stops, lifted) = Default::default();
-        Self { keys: PEOPLE.map(|name| person(name, [name.as_bytes()[0]; 32])), asked, yeses, stops, lifted }
+        let (asked, yeses, stops, lifted, is_guardian_removed) = Default::default();
+        Self {
+            keys: PEOPLE.map(|name| person(name, [name.as_bytes()[0]; 32])),
+            asked,
+            yeses,
+            stops,
+            lifted,
+            is_guardian_removed,
+        }
     }
 }
 
@@ -52,7 +60,10 @@ impl<R: Rules> World<R> {
             wait: Period::from_seconds(self.scenario.upheavals.wait_seconds()).filter(|_| oversight.wait),
         };
         policy.restrictions.above.extend(oversight.above.then_some(line));
-        policy.restrictions.guardians.extend(oversight.stops.then(|| GUARDIAN.to_owned()));
+        policy
+            .restrictions
+            .guardians
+            .extend((oversight.stops && !self.rulings.is_guardian_removed).then(|| GUARDIAN.to_owned()));
         policy.restrictions.lifted.clone_from(&self.rulings.lifted);
         if !policy.restrictions.is_empty() {
             policy.people = self.rulings.keys.iter().map(|(person, _)| person.clone()).collect();
@@ -86,7 +97,7 @@ impl<R: Rules> World<R> {
             return;
         }
         let longest = if upheavals.disks_in_turn { LONGEST_STOP_OVER_DISKS_MS } else { LONGEST_STOP_MS };
-        self.soon(longest, ScheduledEvent::Lift(Stop::Guardian(hash, event)));
+        self.plan_lift(Stop::Guardian(hash, event), longest);
         if upheavals.new_guardian_keys {
             self.soon(LONGEST_STOP_MS / 2, ScheduledEvent::NewGuardianKey);
         }
@@ -104,7 +115,8 @@ impl<R: Rules> World<R> {
     }
 
     pub(crate) fn replace_guardians_key(&mut self) {
-        self.tell("world", |_| "a new policy has another key for the guardian".to_owned());
+        self.tell("world", |_| "a new policy lacks the guardian's key".to_owned());
+        self.rulings.is_guardian_removed = self.scenario.upheavals.removes_guardian;
         self.rulings.keys[0] = person(GUARDIAN, self.random_hash());
         for member in self.members() {
             self.hit(Fault::NewGuardianKey, member);

@@ -13,6 +13,7 @@ use crate::{
 };
 
 const LONGEST_HALT_MS: u64 = 25_000;
+const OVER_REVERT_MS: u64 = 80_000;
 
 impl<R: Rules> World<R> {
     /// Sometimes somebody stops an event before any member has it, or soon after.
@@ -64,8 +65,16 @@ impl<R: Rules> World<R> {
 
     fn halt(&mut self) {
         if self.chaos && !self.checks.stopped.has(Stop::Halt) {
-            self.soon(LONGEST_HALT_MS, ScheduledEvent::Lift(Stop::Halt));
+            self.plan_lift(Stop::Halt, LONGEST_HALT_MS);
             self.issue(Stop::Halt, Fault::Halt);
+        }
+    }
+
+    /// A stop must outlast the revert of all volumes, if the scenario has one.
+    pub(crate) fn plan_lift(&mut self, stop: Stop, within_ms: u64) {
+        match self.scenario.upheavals.reverts_all {
+            true => self.at(self.time + OVER_REVERT_MS, ScheduledEvent::Lift(stop)),
+            false => self.soon(within_ms, ScheduledEvent::Lift(stop)),
         }
     }
 
@@ -77,6 +86,7 @@ impl<R: Rules> World<R> {
         let count = if self.rng.gen_bool(0.5) { shape.quorum } else { self.rng.gen_range(1..=shape.members) };
         // A note from before this moment must not count for a new halt.
         self.members().into_iter().for_each(|member| self.end_turn(member));
+        self.take_snapshots();
         self.checks.stopped.issue(stop);
         for member in members.into_iter().take(count.into()) {
             self.hit(fault, member);

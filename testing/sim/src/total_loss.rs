@@ -3,7 +3,7 @@
 //! The administrators do what the runbook says. They release a member that waits for nothing but its history, and clients
 //! send all their requests again. Only later do they find a file with the history.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 
 use igra_core::{EndedEvent, Input, Missing, PastEvent, rules::Rules};
 use igra_group::MemberIndex;
@@ -18,6 +18,8 @@ use crate::{
 
 /// How long a released member runs without its history.
 const WITHOUT_HISTORY_MS: u64 = 10_000;
+/// How long an administrator leaves it to the peers to restore a member's stops.
+const UNCONFIRMED_MS: u64 = 8_000;
 
 /// The backup, and the requests that clients will repeat.
 #[derive(Default)]
@@ -25,8 +27,8 @@ pub(crate) struct TotalLoss {
     /// How many durable batches each disk had.
     backup: BTreeMap<MemberIndex, usize>,
     facts: BTreeMap<u64, Fact>,
-    /// The members for which the peers have reported their health.
-    unconfirmed: BTreeSet<MemberIndex>,
+    /// Since when each member has needed a confirmation.
+    unconfirmed: BTreeMap<MemberIndex, u64>,
     pub has_happened: bool,
 }
 
@@ -50,11 +52,7 @@ impl<R: Rules> World<R> {
         for (member, kept) in self.total_loss.backup.clone() {
             self.hit(Fault::RestoredOld, member);
             self.leaves(member);
-            let disk = &mut self.signer(member).disk;
-            disk.go_back(disk.copies() - kept);
-            self.checks.promised.went_back(member, &self.signers[&member].disk);
-            self.checks.went_back.insert(member);
-            self.checks.stopped.went_back(member);
+            self.revert_disk(member, kept);
         }
         let all_are_back = self.signers.values().map(|signer| signer.away_until).max().unwrap_or(self.time);
         self.repeat_requests(all_are_back + 1);
@@ -80,7 +78,7 @@ impl<R: Rules> World<R> {
         }
     }
 
-    /// Lets the peers report their health to a member that waits only for a confirmation. If that is not enough, its
+    /// Lets the peers report their health to a member that waits for a confirmation. If that is not enough, its
     /// administrator gives one.
     pub(crate) fn confirm_stores(&mut self) {
         if self.checks.went_back.is_empty() && !self.checks.had_quarantine {
@@ -89,11 +87,12 @@ impl<R: Rules> World<R> {
         for member in self.members() {
             let signer = self.signers[&member].coordinator.as_ref();
             let quarantine = signer.and_then(|signer| signer.view().quarantine);
-            if quarantine.is_none_or(|quarantine| quarantine.missing != [Missing::Confirmation]) {
+            if quarantine.is_none_or(|quarantine| !quarantine.missing.contains(&Missing::Confirmation)) {
+                self.total_loss.unconfirmed.remove(&member);
                 continue;
             }
-            if self.total_loss.unconfirmed.insert(member) {
-                self.members().into_iter().for_each(|peer| self.input(peer, Input::TellHealth));
+            if self.time < *self.total_loss.unconfirmed.entry(member).or_insert(self.time) + UNCONFIRMED_MS {
+                self.others(member).into_iter().for_each(|peer| self.input(peer, Input::TellHealth));
             } else {
                 self.repeat_stops(member);
                 self.input(member, Input::ConfirmRecords { reason: "all stops are repeated".to_owned() });
@@ -115,6 +114,7 @@ impl<R: Rules> World<R> {
                     ended: EndedEvent { event, transaction, kind, daa_score },
                     recipient: paid.and_then(|paid| paid.script.to_address(self.group.network())),
                     amount_sompi: paid.map(|paid| paid.amount.0.to_string()),
+                    stops: None,
                 });
             }
         }
@@ -123,7 +123,7 @@ impl<R: Rules> World<R> {
         self.input(member, Input::HistoryKnown { through, reason });
     }
 
-    fn repeat_requests(&mut self, at: u64) {
+    pub(crate) fn repeat_requests(&mut self, at: u64) {
         for fact in self.total_loss.facts.clone().into_values() {
             self.at(at, ScheduledEvent::Event(fact));
         }

@@ -13,6 +13,10 @@ pub struct Upheavals {
     pub commands: bool,
     /// The guardian gets a new key after each veto or freeze.
     pub new_guardian_keys: bool,
+    /// In place of a new key, the guardian is removed from the policy.
+    pub removes_guardian: bool,
+    /// All volumes are reverted to a snapshot from before the first stop.
+    pub reverts_all: bool,
     /// The disks of a quorum are replaced, each after the last quarantine. Their nodes have pruned the old blocks.
     pub disks_in_turn: bool,
     /// All clocks step by hours or by a year.
@@ -39,7 +43,16 @@ impl Upheavals {
             scenario.survivors = scenario.shape.members;
         }
         let new_guardian_keys = new_key && scenario.oversight.stops;
-        scenario.upheavals = Self { commands, new_guardian_keys, disks_in_turn, clocks_step };
+        // Nobody could repeat the stops of a removed guardian after the loss of a disk.
+        let keeps_disks = stays && scenario.keeps_history() && !disks_in_turn;
+        let removes_guardian = new_guardian_keys && keeps_disks && rng.gen_bool(0.5);
+        let reverts_all =
+            commands && keeps_disks && !new_guardian_keys && scenario.faulty.is_empty() && rng.gen_bool(0.5);
+        if reverts_all {
+            scenario.survivors = scenario.shape.members;
+        }
+        scenario.upheavals =
+            Self { commands, new_guardian_keys, removes_guardian, reverts_all, disks_in_turn, clocks_step };
     }
 
     /// How long the policy's spending limit looks back. It outlasts the quarantines, and the error of a corrected clock.
@@ -55,10 +68,13 @@ impl Upheavals {
 
 impl fmt::Display for Upheavals {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Self { commands, new_guardian_keys, disks_in_turn, clocks_step } = *self;
+        let Self { commands, new_guardian_keys, removes_guardian, reverts_all, disks_in_turn, clocks_step } =
+            *self;
         let parts = [
             (commands, "people stop payments at any moment"),
             (new_guardian_keys, "the guardian's key changes"),
+            (removes_guardian, "the guardian is removed"),
+            (reverts_all, "all volumes are reverted"),
             (disks_in_turn, "disks are replaced in turn"),
             (clocks_step, "all clocks step"),
         ];

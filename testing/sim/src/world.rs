@@ -15,7 +15,8 @@ use crate::{
     chain::Chain, checks::Checks, fault::Fault, feed::Fact, fingerprint::Fingerprint, keys::group,
     liar::Liars, life::Signer, matrix::Matrix, miners::BLOCK_MS, model::Model, network::Network,
     new_disks::NewDisks, phases::Phases, recorder::Recorder, rulings::Rulings, scenario::Scenario,
-    second_copy::SecondCopies, stopped::Stop, story, successors::Successors, total_loss::TotalLoss,
+    second_copy::SecondCopies, snapshots::Snapshots, stopped::Stop, story, successors::Successors,
+    total_loss::TotalLoss,
 };
 
 /// The wall clock time at the start of a run.
@@ -23,6 +24,8 @@ pub(crate) const START_UTC: u64 = 1_800_000_000;
 // The limit grows with time, because groups go on talking while they wait.
 const MAX_HAPPENINGS: u64 = 100_000;
 const MAX_PER_SECOND: u64 = 1_000;
+/// After each restart, the members exchange all open proposals again, and that exchange may bring the next crash.
+const MAX_PER_CRASH: u64 = 300;
 
 pub(crate) const TIMING: Timing = Timing {
     view_timeout: Millis(1_000),
@@ -137,6 +140,7 @@ pub(crate) struct World<R: Rules> {
     pub total_loss: TotalLoss,
     pub rulings: Rulings,
     pub new_disks: NewDisks,
+    pub snapshots: Snapshots,
     pub trace: Option<Vec<String>>,
     pub recorder: Option<Recorder>,
     pub fingerprint: Fingerprint,
@@ -211,6 +215,7 @@ impl<R: Rules> World<R> {
             total_loss: TotalLoss::default(),
             rulings: Rulings::default(),
             new_disks: NewDisks::default(),
+            snapshots: Snapshots::default(),
             trace: trace.then(Vec::new),
             recorder: None,
             fingerprint: Fingerprint::default(),
@@ -347,7 +352,7 @@ impl<R: Rules> World<R> {
 
     fn happen(&mut self, happening: ScheduledEvent) {
         let seconds = self.time / 1_000;
-        if self.happened > MAX_HAPPENINGS + MAX_PER_SECOND * seconds {
+        if self.happened > MAX_HAPPENINGS + MAX_PER_SECOND * seconds + MAX_PER_CRASH * self.checks.crashes {
             let happened = self.happened;
             self.checks.fail(format!("{happened} happenings in {seconds} s: the group talks without end"));
         }

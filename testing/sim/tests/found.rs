@@ -209,3 +209,35 @@ fn a_restored_member_may_reuse_a_number_that_only_a_member_with_two_copies_has_h
     };
     ends(&scenario, 6);
 }
+
+/// Seed 253596535301: each catch-up has so many effects that one of them kills its member again.
+#[test]
+#[ignore = "takes a minute; cargo xtask test --only long-tests"]
+fn a_group_whose_members_crash_in_each_catch_up_ends_its_events_afterwards() {
+    let habits = [
+        Fault::OldEpoch,
+        Fault::OtherSignature,
+        Fault::Flood,
+        Fault::NobodysEvents,
+        Fault::Voids,
+        Fault::EndlessSweeps,
+    ];
+    let scenario = Scenario {
+        chaos_ms: 30_000,
+        gossip_loss: 300,
+        turn_ms: 10,
+        again_ms: 12_000,
+        deadline_seconds: 100,
+        chances: [
+            (Fault::Kill, 40),
+            (Fault::LostWrite, 500),
+            (Fault::ReorganiseTen, 60),
+            (Fault::NeverConfirms, 300),
+        ]
+        .into(),
+        faulty: [(MemberIndex(3), habits.into())].into(),
+        restored: [(MemberIndex(0), Fault::RestoredOld), (MemberIndex(1), Fault::RestoredRecent)].into(),
+        ..Scenario::quiet(shape(5, 3, 4))
+    };
+    ends(&scenario, 2);
+}

@@ -37,6 +37,16 @@ fn invariant_22_a_stop_that_a_new_key_lifts_is_noticed() {
 }
 
 #[test]
+fn invariant_22_a_stop_that_ends_with_its_guardian_is_noticed() {
+    is_noticed(OmittedRule::GuardianNameOff, |it| it.removes_guardian, "although it has a");
+}
+
+#[test]
+fn invariant_22_a_stop_that_the_revert_of_all_volumes_undoes_is_noticed() {
+    is_noticed(OmittedRule::MarksOff, |it| it.reverts_all, "after a binding");
+}
+
+#[test]
 fn invariant_23_a_limit_that_new_disks_reset_is_noticed() {
     is_noticed(OmittedRule::HistoryAmountsOff, |it| it.disks_in_turn, "beyond the limit");
 }
