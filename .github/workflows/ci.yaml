@@ -55,11 +55,15 @@ jobs:
     - run: git config --global --add safe.directory '*'
     - run: cargo xtask test --ci --only ${{ matrix.suite }}
 
-  simulator:
+  random:
     # Its seeds are random, so a release does not depend on it.
     if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+    strategy:
+      fail-fast: false
+      matrix:
+        task: [sim --minutes 60, test --ci --only new-faults]
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
+    timeout-minutes: 240
     container:
       image: docker.io/library/rust:1.95-bookworm
       options: --volume /mnt/igra:/cache
@@ -68,7 +72,7 @@ jobs:
       with: {persist-credentials: false}
     - uses: mamba-org/setup-micromamba@v2
     - run: git config --global --add safe.directory "$PWD"
-    - run: cargo xtask sim --minutes 60
+    - run: cargo xtask ${{ matrix.task }}
 
   release:
     if: github.ref_type == 'tag' && github.event_name == 'push'

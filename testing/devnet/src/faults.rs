@@ -1,6 +1,6 @@
 //! `igra-devnet faults` lets a 3-of-4 group pay while its signers and Kaspa nodes fail, and checks what it promises.
 //!
-//! `schedule` says which fault comes when, and `site` causes it. `client` pays, cancels and deposits meanwhile, and
+//! `schedule` says which fault comes when, and `site` and `volumes` cause it. `client` pays, cancels and deposits meanwhile, and
 //! `stops` issues the planned cancels, vetoes, freezes and halts. `observe` reads the chain and the members, `checker` judges
 //! each of these views, and `feeds` compares the ledgers at the end.
 
@@ -9,12 +9,14 @@ mod checker;
 mod client;
 mod commands;
 mod feeds;
+mod incidents;
 mod observe;
 mod planned_stop;
 mod policy;
 mod schedule;
 mod site;
 mod stops;
+mod volumes;
 
 use std::{
     path::PathBuf,
@@ -27,9 +29,9 @@ use tokio::time::sleep;
 
 use self::{
     checker::{Checker, Finding, Promise},
-    client::Client,
-    observe::{BlockTimes, State},
-    schedule::{Item, Schedule},
+    client::{Client, Request},
+    observe::{BlockTimes, State, View},
+    schedule::{Change, Item, Kind, Schedule},
     site::Site,
     stops::Stops,
 };
@@ -44,14 +46,14 @@ const ENDS_WITHIN: u64 = 5 * site::DEPTHS.final_;
 #[derive(Clone, Debug, clap::Args)]
 #[non_exhaustive]
 pub struct FaultsPlan {
-    /// Decides the faults, the stops, the client's requests and the miners' turns.
-    #[arg(long, default_value_t = 1)]
+    /// Decides the faults, the stops, the client's requests and the miners' turns [default: a random one]
+    #[arg(long, default_value_t = rand::random::<u32>().into(), hide_default_value = true)]
     seed: u64,
     /// How long random faults come. Afterwards the run needs a few minutes to end.
     #[arg(long, default_value_t = 10, value_parser = clap::value_parser!(u64).range(1..=600))]
     minutes: u64,
     /// These faults and stops instead of random ones, as a run prints them: 20-80:stall:alpha,30-50:veto:beta+gamma:held
-    #[arg(long, value_delimiter = ',', value_name = "FROM-TO:KIND:MEMBER", conflicts_with = "minutes")]
+    #[arg(long, value_delimiter = ',', value_name = "FROM-TO:KIND:MEMBERS", conflicts_with = "minutes")]
     faults: Vec<Item>,
     /// The igra-signer to run; by default the one beside this program.
     #[arg(long)]
@@ -67,7 +69,7 @@ pub async fn run(plan: FaultsPlan, stop: impl Future<Output = ()>) -> anyhow::Re
         true => Schedule::random(plan.seed, plan.minutes * 60),
         false => Schedule::of(plan.faults)?,
     };
-    eprintln!("to repeat these faults: --faults {schedule}");
+    eprintln!("to repeat these faults: --seed {} --faults {schedule}", plan.seed);
     let mut site = Site::prepare(plan.seed, plan.signer_bin, plan.folder).await?;
     let (mut client, mut checker) = (Client::new(plan.seed), Checker::default());
     let mut stops = Stops::new(&schedule.stops);
@@ -107,25 +109,29 @@ async fn exercise(
 ) -> anyhow::Result<()> {
     let (began, mut changes) = (Instant::now(), schedule.changes());
     let (mut healed_at, mut shown, mut times) = (None, began, BlockTimes::new());
+    let mut view = View::default();
     loop {
         let second = began.elapsed().as_secs();
         while let Some(change) = changes.pop_front_if(|change| change.second <= second) {
             eprintln!("{second:>5} s  {change}");
-            if site.apply(change).await? {
-                checker.forget(change.member);
-                client.requests.iter_mut().for_each(|request| request.states[change.member] = State::Unknown);
-            }
+            cause(&change, site, client, &view).await?;
         }
-        site.confirm_policies().await;
-        let mut view = observe::look(site, &mut client.requests, began.elapsed()).await?;
+        site.replace_next_disk(&view).await?;
+        for member in std::mem::take(&mut site.forgetful) {
+            checker.forget(member);
+            client.lose_sight_of(member);
+            client.requests.iter_mut().for_each(|request| request.states[member] = State::Unknown);
+        }
+        site.administer(&client.requests).await;
+        view = observe::look(site, &mut client.requests, began.elapsed()).await?;
         view.is_halted_by_run = stops.is_halted;
         observe::date_payments(&site.dag.hub, &view, &mut times).await?;
         let known = checker.findings.len();
         checker.judge(&view, &client.requests);
-        checker.judge_stops(&view, &client.requests, &site.logs, &stops.binding);
+        checker.judge_stops(&view, &client.requests, &site.logs, stops);
         checker.judge_limits(&view, &client.requests, &times);
         stops.step(site, &view, &mut client.requests).await?;
-        let is_busy = !changes.is_empty() || !stops.have_ended();
+        let is_busy = !changes.is_empty() || !stops.have_ended() || !site.volumes.to_replace.is_empty();
         client.step(site, &view, is_busy).await?;
         if shown.elapsed() >= PROGRESS_EVERY {
             eprintln!("{second:>5} s  {view}; {client}");
@@ -157,4 +163,20 @@ async fn exercise(
         }
         sleep(STEP).await;
     }
+}
+
+async fn cause(change: &Change, site: &mut Site, client: &mut Client, view: &View) -> anyhow::Result<()> {
+    match change.kind {
+        Kind::Copy if change.begins => {
+            // The copies have this request too, and could sign it when its wait ends.
+            let mut request = Request::large(client.requests.len());
+            stops::send(site, &mut request).await;
+            client.requests.push(request);
+        }
+        Kind::Kill | Kind::LoseDisk | Kind::ShutDown | Kind::Pause if change.begins => {
+            change.members.iter().for_each(|member| client.lose_sight_of(*member));
+        }
+        _other => {}
+    }
+    site.apply(change, view).await
 }

@@ -1,6 +1,8 @@
 //! Runs a group of signer processes on this machine. Each has its own keys, configuration and ports, and can be started
 //! and stopped alone.
 
+mod volumes;
+
 use std::{
     collections::BTreeMap,
     fs::File,
@@ -29,7 +31,7 @@ use tokio::{
     time::{sleep, timeout},
 };
 
-use crate::{ApiClient, approver::ApproverKey};
+use crate::{ApiClient, SteppedClock, approver::ApproverKey};
 
 /// The names of members, in the order they are made.
 const NAMES: [&str; 15] = [
@@ -251,6 +253,7 @@ impl Fleet {
     pub async fn stop(mut self) -> anyhow::Result<()> {
         for signer in &self.signers {
             signer.signal(Signal::SIGTERM)?;
+            signer.unpause()?;
         }
         for signer in &mut self.signers {
             signer.ended(ENDS_WITHIN).await?;
@@ -343,6 +346,21 @@ impl Signer {
     pub async fn stop(&mut self) -> anyhow::Result<ExitStatus> {
         self.signal(Signal::SIGTERM)?;
         self.ended(ENDS_WITHIN).await?.with_context(|| format!("{} was not running", self.name))
+    }
+
+    /// Freezes the process with SIGSTOP. Its ports stay open, and nothing responds.
+    pub fn pause(&self) -> anyhow::Result<()> {
+        self.signal(Signal::SIGSTOP)
+    }
+
+    /// Lets a paused process continue.
+    pub fn unpause(&self) -> anyhow::Result<()> {
+        self.signal(Signal::SIGCONT)
+    }
+
+    /// Makes the process use this wall clock from its next start on.
+    pub fn use_clock(&mut self, clock: &SteppedClock) {
+        self.environment.extend(clock.environment().map(|(name, value)| (name.to_owned(), value)));
     }
 
     /// Whether the process runs.

@@ -10,6 +10,7 @@ pub mod attack;
 pub mod bench;
 pub mod books;
 pub mod client;
+mod clock;
 pub mod control;
 mod daemon;
 mod dag;
@@ -37,6 +38,7 @@ mod testbed;
 pub mod up;
 
 pub use api::{Answer, ApiClient, http_client};
+pub use clock::SteppedClock;
 pub use distance::Distance;
 pub use fleet::{Fleet, FleetOptions, Signer, signer_binary};
 pub use ledger::{Accepted, AcceptedOutput};

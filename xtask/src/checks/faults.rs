@@ -1,4 +1,4 @@
-//! Runs `igra-devnet faults`, and shows that its checker finds the faults of earlier signers.
+//! Runs `igra-devnet faults`, and shows that its checker finds the faults of the previous release.
 
 use std::{
     fs,
@@ -26,7 +26,7 @@ const FAILOVER: &str =
 const SLOW: &str = "10-160:lag:beta,190-340:lag:gamma,190-340:lag:delta";
 
 /// A cancel and then a halt come while a payment lacks the signature of a member that is down, and that member returns.
-const RETURNS: &str = "37-75:cut:gamma,40-65:kill:delta,40-90:cancel:alpha+beta+gamma:signing,\
+const RETURNS: &str = "37-75:cut:gamma,40-65:shut-down:delta,42-90:cancel:alpha+beta+gamma:signing,\
                        157-195:cut:gamma,160-185:kill:delta,160-210:halt:alpha+beta+gamma:signing";
 
 /// Stops in the other phases, also at too few members. A freeze outlasts a disk, and its end releases more large
@@ -35,27 +35,43 @@ const PHASES: &str = "5-20:veto:delta:before,10-25:cancel:alpha+delta:held,100-1
                       230-280:freeze:alpha:held,232-260:veto:beta+gamma:held,234-260:veto:alpha:held,\
                       236-260:halt:delta:held,240-270:cancel:beta+gamma+delta:before,250-255:lose-disk:beta";
 
-/// Runs with a released signer: the name of the log, the commit, the schedule, and the promises that it breaks there.
-const EARLIER: [(&str, &str, &str, &[&str]); 2] = [
-    ("faults-earlier", "1ba75f5d", FAILOVER, &["settled-stays", "notices-stall", "uses-working-node"]),
-    ("faults-earlier-stops", "2554e5fb", RETURNS, &["stop-holds"]),
+/// Each is an incident against a stop, with the promise that the programs of [`PREVIOUS`] break in it.
+const INCIDENTS: [(&str, &str, &str); 6] = [
+    ("return", "17-55:cut:gamma,20-45:shut-down:delta,22-70:halt:alpha+beta+gamma:signing", "stop-holds"),
+    ("hang", "10-60:pause:beta,12-70:cancel:alpha+beta+gamma+delta:held", "stop-arrives"),
+    (
+        "revert-all",
+        "20-50:revert:alpha+beta+gamma+delta,22-100:freeze:alpha+beta+gamma+delta:held",
+        "stop-holds",
+    ),
+    (
+        "revert-some",
+        "18-48:kill:delta,20-45:revert:beta+gamma,22-90:cancel:alpha+beta+gamma:held",
+        "stop-holds",
+    ),
+    ("drill", "10-60:copy:alpha+beta+gamma+delta", "copy-does-nothing"),
+    ("offboarding", "25-55:remove-guardian:alpha,10-60:veto:alpha+beta+gamma:held", "stop-holds"),
 ];
+const PREVIOUS: &str = "3d0c8cc1";
 
 const SEED: &str = "1";
+const RANDOM_MINUTES: &str = "120";
 
 pub fn check(bench: &Bench) -> Result<Report> {
     let devnet = optimised_devnet(bench)?;
-    let faults = |name, arguments: &[&str]| faults(bench, &devnet, name, arguments);
-    for (name, release, schedule, broken) in EARLIER {
-        let mut earlier = faults(name, &["--faults", schedule])?;
-        earlier.arg("--signer-bin").arg(earlier_signer(bench, release)?);
-        shown_if_failed(bench, name, |log| {
-            match logged(&mut earlier, log, name) {
+    let previous = beside_previous_programs(bench, &devnet)?;
+    for (incident, schedule, broken) in INCIDENTS {
+        let (name, arguments) = (format!("faults-{incident}"), ["--faults", schedule]);
+        whole_output(bench, &name, &mut faults(bench, &devnet, &name, &arguments)?)?;
+        let name = format!("{name}-previous");
+        let mut earlier = faults(bench, &previous, &name, &arguments)?;
+        shown_if_failed(bench, &name, |log| {
+            match logged(&mut earlier, log, &name) {
                 Err(error) if error.is::<Interrupted>() => return Err(error),
                 Ok(()) | Err(_) => {}
             }
-            let missed = broken.iter().find(|promise| !text_of(log).contains(&format!("\"{promise}\"")));
-            ensure!(missed.is_none(), "the checker did not find {missed:?} with the signer of {release}");
+            let is_found = text_of(log).contains(&format!("\"{broken}\""));
+            ensure!(is_found, "the checker did not find {broken} with the programs of {PREVIOUS}");
             Ok(())
         })?;
     }
@@ -66,8 +82,15 @@ pub fn check(bench: &Bench) -> Result<Report> {
         ("faults-stops", ["--faults", stops.as_str()]),
         ("faults-random", ["--seed", SEED]),
     ] {
-        whole_output(bench, name, &mut faults(name, &arguments)?)?;
+        whole_output(bench, name, &mut faults(bench, &devnet, name, &arguments)?)?;
     }
+    Ok(Report::Passed)
+}
+
+/// Runs new random faults, so it may fail on a commit that has passed before.
+pub fn explore(bench: &Bench) -> Result<Report> {
+    let (devnet, name) = (optimised_devnet(bench)?, "new-faults");
+    whole_output(bench, name, &mut faults(bench, &devnet, name, &["--minutes", RANDOM_MINUTES])?)?;
     Ok(Report::Passed)
 }
 
@@ -89,16 +112,21 @@ fn optimised_devnet(bench: &Bench) -> Result<PathBuf> {
     Ok(bench.places.target.join("release/igra-devnet"))
 }
 
-fn earlier_signer(bench: &Bench, release: &str) -> Result<PathBuf> {
+/// A copy of `igra-devnet`, which runs the programs in its own directory.
+fn beside_previous_programs(bench: &Bench, devnet: &Path) -> Result<PathBuf> {
+    const PROGRAMS: [&str; 2] = ["igra-signer", "igra"];
     let (places, scratch) = (bench.places, bench.places.own_scratch("faults")?);
-    let (sources, signer) =
-        (released::sources(places, release, scratch.clone())?, scratch.join("igra-signer"));
+    let (sources, folder) = (released::sources(places, PREVIOUS, scratch.clone())?, scratch.join("programs"));
     let build = |of| {
-        let mut cargo = workspace::cargo(of, &["build", "--workspace", "--bin", "igra-signer"]);
-        shown_if_failed(bench, "faults-build", |log| workspace::counted(&mut cargo, log, "igra-signer"))
+        let mut cargo = workspace::cargo(of, &["build", "--workspace"]);
+        cargo.args(PROGRAMS.iter().flat_map(|program| ["--bin", program]));
+        shown_if_failed(bench, "faults-build", |log| workspace::counted(&mut cargo, log, "programs"))
     };
-    let copied = build(&sources).and_then(|_| Ok(fs::copy(places.built("igra-signer"), &signer)?));
-    // This puts the present signer back into the folder of the build.
+    fs::create_dir_all(&folder)?;
+    let copy = |program: &&str| fs::copy(places.built(program), folder.join(program)).map(drop);
+    let copied = build(&sources).and_then(|_| Ok(PROGRAMS.iter().try_for_each(copy)?));
+    // This puts the present programs back into the folder of the build.
     build(places)?;
-    copied.map(|_| signer)
+    fs::copy(devnet, folder.join("igra-devnet"))?;
+    copied.map(|()| folder.join("igra-devnet"))
 }

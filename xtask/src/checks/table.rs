@@ -98,6 +98,8 @@ pub const ROUNDS: &[(Tier, &[Step])] = &[
             check("rocksdb", "g++ compiles RocksDB in the Dockerfile's builder", dockerfile::rocksdb)
                 .under_root(),
             check("dockerfile", "the stages that compile", dockerfile::check).under_root(),
+            check("new-faults", "two hours of the same with a new seed", faults::explore)
+                .after(Build::Programs),
         ],
     ),
 ];
@@ -218,6 +220,9 @@ mod tests {
         let jobs = workflow["jobs"]["suite"]["strategy"]["matrix"]["suite"].as_sequence().unwrap();
 
         let named = jobs.iter().flat_map(|job| job.as_str().unwrap().split(','));
+        let random = workflow["jobs"]["random"]["strategy"]["matrix"]["task"].as_sequence().unwrap();
+        let named =
+            named.chain(random.iter().filter_map(|task| task.as_str()?.strip_prefix("test --ci --only ")));
 
         let long = steps().filter(|(tier, _)| *tier == Tier::Long).map(|(_, step)| step.name);
         assert_eq!(Vec::from_iter(named), Vec::from_iter(long));

@@ -17,8 +17,6 @@ pub(super) enum Fact {
     /// The member has approved a payment of the requests with these event keys. The group's quorum is its threshold, so
     /// the approval contains the partial signature.
     Approved(Vec<String>),
-    /// It has combined the signatures of the transaction with this id.
-    Assembled(String),
     /// It has stored a stop. A veto or freeze has a hash.
     Stopped(Stop, Option<String>),
     /// Its policy lifts the vetoes and freezes with these hashes.
@@ -82,7 +80,6 @@ impl Fact {
         let stop = &line["ruling"]["says"]["stop"];
         Some(match line["fact"].as_str()? {
             "approved" if line["kind"] == "pay" => Self::Approved(texts(&line["events"])),
-            "assembled" => Self::Assembled(text(&line["transaction"])?),
             "cancelled" => Self::Stopped(Stop::Cancel(text(&line["event"])?), None),
             "ruled" => {
                 let freeze = Stop::Freeze(text(&stop["reason"])?);

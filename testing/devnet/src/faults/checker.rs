@@ -7,7 +7,7 @@ use std::{collections::BTreeMap, time::Duration};
 
 use serde::Serialize;
 
-use self::stops::{BeforeStop, StoredStops};
+use self::stops::StoredStops;
 use super::{
     audit::AuditLog,
     client::Request,
@@ -15,7 +15,7 @@ use super::{
     policy::{DAILY_LIMIT, SHORT_LIMIT},
     schedule::MEMBERS,
     site::{DEPTHS, FORWARDERS_NODES, NODES, QUORUM},
-    stops::Binding,
+    stops::{Binding, Stops},
 };
 use crate::Utxo;
 
@@ -57,8 +57,13 @@ pub(super) enum Promise {
     FeedsEqualChain,
     /// A member approves and signs no payment that one of its own stops covers.
     StopBindsMember,
-    /// A stop whose command has succeeded prevents the payment, unless the signatures had already left their members.
+    /// A stop whose command has succeeded prevents the payment, unless a member without the stop had received a
+    /// signature by then, or the payment had all of them.
     StopHolds,
+    /// A command gets its stop to the members that respond within seconds.
+    StopArrives,
+    /// A copy of a member is never ready and signs nothing, and only a member that has lost records is in quarantine.
+    CopyDoesNothing,
     /// The chain's payments stay within the spending limits, and none comes before the end of its wait.
     LimitsHold,
 }
@@ -140,6 +145,22 @@ impl Checker {
                 self.find(Promise::KeepsRunning, name, format!("is halted: {health}"));
             }
         }
+        for (at, member) in view.members.iter().enumerate().filter(|(at, _)| !view.is_recovering[*at]) {
+            if let Some(health) = member.as_ref().filter(|health| health.is_quarantined) {
+                self.find(
+                    Promise::CopyDoesNothing,
+                    MEMBERS[at],
+                    format!("has lost nothing, and says: {health}"),
+                );
+            }
+        }
+        for name in &view.active_copies {
+            self.find(
+                Promise::CopyDoesNothing,
+                &format!("the copy of {name}"),
+                "is ready or has signed".to_owned(),
+            );
+        }
         for name in &view.crashed {
             self.find(Promise::KeepsRunning, name, "has ended by itself".to_owned());
         }
@@ -153,27 +174,33 @@ impl Checker {
         view: &View,
         requests: &[Request],
         logs: &[AuditLog; MEMBERS.len()],
-        binding: &BTreeMap<usize, Binding>,
+        stops: &Stops,
     ) {
         for (member, log) in logs.iter().enumerate() {
             for text in self.stored_stops[member].follow(&log.facts) {
                 self.find(Promise::StopBindsMember, MEMBERS[member], text);
             }
         }
-        for binding in binding.values() {
-            let covered = requests.iter().filter(|request| binding.stop.covers(&request.key));
-            let paid = Vec::from_iter(
-                covered.filter_map(|request| Some((request, view.payments.get(&request.amount.0)?.first()?))),
+        for Binding { stop, excused, .. } in stops.binding.values() {
+            let is_bound = |it: &&Request| {
+                stop.covers(&it.key) && excused.as_ref().is_some_and(|keys| !keys.contains(&it.key))
+            };
+            for request in requests.iter().filter(is_bound) {
+                for Utxo { transaction, .. } in view.payments.get(&request.amount.0).into_iter().flatten() {
+                    self.find(
+                        Promise::StopHolds,
+                        &request.id,
+                        format!("was paid by {transaction} in spite of {stop:?}"),
+                    );
+                }
+            }
+        }
+        for stop in stops.late() {
+            self.find(
+                Promise::StopArrives,
+                &stop.to_string(),
+                "has not reached the members that respond".to_owned(),
             );
-            if paid.is_empty() {
-                continue;
-            }
-            let before = BeforeStop::new(binding, logs.each_ref().map(|log| log.facts.as_slice()));
-            for (request, Utxo { transaction, .. }) in paid {
-                let Some(reason) = before.forbids(&request.key, transaction) else { continue };
-                let text = format!("was paid by {transaction} in spite of {:?}: {reason}", binding.stop);
-                self.find(Promise::StopHolds, &request.id, text);
-            }
         }
     }
 

@@ -47,6 +47,11 @@ pub(super) struct Request {
     pub created_ms: u64,
     /// What each member said last.
     pub states: [State; MEMBERS.len()],
+    /// Whether each member has shown a peer's partial signature of the payment, or has run unobserved since the request
+    /// was sent.
+    pub has_partials: [bool; MEMBERS.len()],
+    /// Whether a member has shown the payment with all signatures, or may have got them unobserved.
+    pub was_signed: bool,
     last_cancel: Option<Instant>,
 }
 
@@ -58,7 +63,8 @@ impl Client {
 
     /// Repeats what is necessary. While `is_busy`, it may also begin something new.
     pub(super) async fn step(&mut self, site: &Site, view: &View, is_busy: bool) -> anyhow::Result<()> {
-        if is_busy {
+        // A copy that saw the group pay would enter quarantine for that reason alone.
+        if is_busy && site.volumes.copies.is_empty() {
             self.begin_something(site).await?;
         }
         let running = view.members.iter().enumerate().filter(|(_, member)| member.is_some());
@@ -76,6 +82,13 @@ impl Client {
             }
         }
         self.cancel_next(&site.fleet)
+    }
+
+    /// Notes that a member cannot be observed from now on, and may have received signatures since the last view.
+    pub(super) fn lose_sight_of(&mut self, member: usize) {
+        for request in self.requests.iter_mut().filter(|it| !it.is_withheld && !it.is_stopped) {
+            (request.has_partials[member], request.was_signed) = (true, true);
+        }
     }
 
     /// What keeps the run from ending.
@@ -151,6 +164,8 @@ impl Request {
             is_withheld: false,
             created_ms: UNIX_EPOCH.elapsed().unwrap_or_default().as_millis() as u64,
             states: Default::default(),
+            has_partials: Default::default(),
+            was_signed: false,
             last_cancel: None,
         }
     }

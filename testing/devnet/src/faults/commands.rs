@@ -52,7 +52,7 @@ pub(super) fn outcome(stop: &Stop, members: &[usize], output: &Output) -> Outcom
 /// `igra-signer halt` on the hosts of these members. As for `igra halt` in a cluster, a quorum makes it binding.
 pub(super) async fn halt(site: &Site, reason: &str, members: &[usize]) -> Outcome {
     let arguments = ["halt", "--reason", reason];
-    let running = Vec::from_iter(members.iter().copied().filter(|member| !site.is_killed[*member]));
+    let running = Vec::from_iter(members.iter().copied().filter(|member| site.responds(*member)));
     let results =
         join_all(running.iter().map(|member| site.fleet.signers[*member].command(&arguments))).await;
     let halted = running.into_iter().zip(results).filter(|(_, result)| result.is_ok());

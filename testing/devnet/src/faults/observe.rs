@@ -30,6 +30,10 @@ pub(super) struct View {
     pub deposits: Vec<Utxo>,
     pub forwarder: Option<Health>,
     pub crashed: Vec<&'static str>,
+    /// For each member, whether the run has taken records from it, so that it may be in quarantine.
+    pub is_recovering: [bool; MEMBERS.len()],
+    /// The members whose copies are ready or have signed something.
+    pub active_copies: Vec<String>,
 }
 
 /// By a payment's transaction, the time of the block that first accepted it, in milliseconds since 1970.
@@ -42,6 +46,7 @@ pub(super) struct Health {
     pub failures: Vec<String>,
     pub has_node: bool,
     pub is_halted: bool,
+    pub is_quarantined: bool,
     /// That of the node that it uses. Only signers show it.
     pub daa_score: Option<u64>,
     /// The member whose node it uses. Only signers show it.
@@ -62,6 +67,16 @@ pub(super) enum State {
     Void,
 }
 
+/// What one member has of a request.
+#[derive(Clone, Default)]
+struct Progress {
+    state: State,
+    /// The members whose partial signatures of a payment it has.
+    partials: Vec<String>,
+    /// Whether it has a payment with all signatures.
+    is_signed: bool,
+}
+
 pub(super) async fn look(site: &mut Site, requests: &mut [Request], time: Duration) -> anyhow::Result<View> {
     let mut view = View { time, crashed: site.crashed(), ..View::default() };
     let before = site.dag.hub.daa_score().await?;
@@ -70,12 +85,24 @@ pub(super) async fn look(site: &mut Site, requests: &mut [Request], time: Durati
         *works = is_in_step && [&peer.rpc, &*peer.p2p].iter().all(|link| link.flow() == Flow::OPEN);
     }
     let urls = Vec::from_iter(site.dag.peers.iter().map(|peer| peer.rpc.rpc_url()));
-    let asking =
-        site.fleet.signers.iter().enumerate().map(|(at, signer)| ask(&signer.api, at, requests, &urls));
-    for (member, answers) in join_all(asking).await.into_iter().enumerate() {
-        let Some((health, states)) = answers else { continue };
+    let is_paused = site.is_paused;
+    let members = site.fleet.signers.iter().enumerate().filter(|(at, _)| !is_paused[*at]);
+    let asking = members.map(async |(at, signer)| Some((at, ask(&signer.api, at, requests, &urls).await?)));
+    for (member, (health, seen)) in join_all(asking).await.into_iter().flatten() {
         view.members[member] = Some(health);
-        states.into_iter().for_each(|(request, state)| requests[request].states[member] = state);
+        for (request, Progress { state, partials, is_signed }) in seen {
+            let request = &mut requests[request];
+            request.states[member] = state;
+            request.has_partials[member] |= partials.iter().any(|name| name != MEMBERS[member]);
+            request.was_signed |= is_signed;
+        }
+    }
+    view.is_recovering = std::array::from_fn(|member| site.volumes.recovering.contains_key(&member));
+    for copy in &site.volumes.copies {
+        let has_signed = copy.api.metric("igra_signatures_created_total").await.is_ok_and(|count| count > 0);
+        if has_signed || copy.api.is_ready().await {
+            view.active_copies.push(copy.name.clone());
+        }
     }
     view.daa_score = site.dag.hub.daa_score().await?;
     view.forwarder = forwarder(site).await;
@@ -85,7 +112,9 @@ pub(super) async fn look(site: &mut Site, requests: &mut [Request], time: Durati
     for utxo in site.dag.hub.utxos(&site.recipient).await? {
         view.payments.entry(utxo.amount_sompi).or_default().push(utxo);
     }
-    join_all(site.logs.iter_mut().zip(&site.fleet.signers).map(|(log, signer)| log.read(&signer.api))).await;
+    let logs =
+        site.logs.iter_mut().zip(&site.fleet.signers).zip(is_paused).filter(|(_, is_paused)| !is_paused);
+    join_all(logs.map(|((log, signer), _)| log.read(&signer.api))).await;
     Ok(view)
 }
 
@@ -109,20 +138,20 @@ async fn ask(
     member: usize,
     requests: &[Request],
     urls: &[String],
-) -> Option<(Health, Vec<(usize, State)>)> {
+) -> Option<(Health, Vec<(usize, Progress)>)> {
     let health = Health::of_signer(&api.health().await.ok()?.body, urls)?;
     let open = api.get("/v1/events?open=true&limit=500").await.ok()?.body;
     let open =
-        open["events"].as_array()?.iter().filter_map(|it| Some((it["event"].as_str()?, State::of(it))));
+        open["events"].as_array()?.iter().filter_map(|it| Some((it["event"].as_str()?, Progress::of(it))));
     let (open, mut states) = (BTreeMap::from_iter(open), Vec::new());
     for (number, request) in requests.iter().enumerate() {
         if let Some(state) = open.get(request.key.as_str()) {
-            states.push((number, *state));
+            states.push((number, state.clone()));
         } else if !request.states[member].is_final() {
             let answer = api.event(&request.key).await.ok()?;
             match answer.status.as_u16() {
-                200 => states.push((number, State::of(&answer.body))),
-                404 => states.push((number, State::Unknown)),
+                200 => states.push((number, Progress::of(&answer.body))),
+                404 => states.push((number, Progress::default())),
                 _ => break,
             }
         }
@@ -137,6 +166,7 @@ async fn forwarder(site: &Site) -> Option<Health> {
         failures: Vec::from_iter((status != 200).then_some(cause)),
         has_node: forwarder.metric(r#"trouble{kind="node"}"#).await? == 0.0,
         is_halted: false,
+        is_quarantined: false,
         daa_score: None,
         node: None,
     })
@@ -151,14 +181,31 @@ impl Health {
     fn of_signer(health: &Value, urls: &[String]) -> Option<Self> {
         let checks = health["checks"].as_array()?;
         let node = checks.iter().find(|check| check["name"] == "kaspa-node")?;
+        let fails =
+            |name: &str| checks.iter().any(|check| check["name"] == name && check["status"] == "fail");
         let failed = checks.iter().filter(|check| check["status"] == "fail");
         Some(Self {
             failures: failed.map(|check| check["message"].to_string()).collect(),
             has_node: node["status"] != "fail",
-            is_halted: checks.iter().any(|check| check["name"] == "alarm" && check["status"] == "fail"),
+            is_halted: fails("alarm"),
+            is_quarantined: fails("quarantine"),
             daa_score: node["details"]["virtualDaa"].as_u64(),
             node: urls.iter().position(|url| node["details"]["endpoint"] == url.as_str()),
         })
+    }
+}
+
+impl Progress {
+    fn of(request: &Value) -> Self {
+        let (state, pays) = (State::of(request), request["kind"] == "pay");
+        let partials = request["partials"].as_array().into_iter().flatten().filter(|_| pays);
+        let is_complete =
+            state >= State::Accepted || matches!(request["state"].as_str(), Some("assembled" | "submitted"));
+        Self {
+            state,
+            partials: partials.filter_map(|it| Some(it.as_str()?.to_owned())).collect(),
+            is_signed: pays && is_complete,
+        }
     }
 }
 

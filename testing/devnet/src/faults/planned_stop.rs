@@ -10,7 +10,7 @@ use rand::{
 };
 use strum::{Display, EnumString, VariantArray};
 
-use super::schedule::MEMBERS;
+use super::schedule::{MEMBERS, names, parse_members};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Display, EnumString, VariantArray)]
 #[strum(serialize_all = "kebab-case")]
@@ -81,10 +81,7 @@ impl PlannedStop {
         let mut parts = text.split(':');
         let (from, to) = parts.next()?.split_once('-')?;
         let kind = parts.next()?.parse().ok()?;
-        let named = parts.next()?.split('+').map(|name| MEMBERS.iter().position(|member| *member == name));
-        let mut members = named.collect::<Option<Vec<usize>>>()?;
-        members.sort_unstable();
-        members.dedup();
+        let members = parse_members(parts.next()?)?;
         let phase = parts.next().map_or(Some(Phase::Sent), |phase| phase.parse().ok())?;
         let stop = Self { from: from.parse().ok()?, to: to.parse().ok()?, kind, members, phase };
         parts.next().is_none().then_some(stop)
@@ -107,7 +104,7 @@ impl FromStr for PlannedStop {
 
 impl fmt::Display for PlannedStop {
     fn fmt(&self, out: &mut fmt::Formatter) -> fmt::Result {
-        let members = Vec::from_iter(self.members.iter().map(|member| MEMBERS[*member])).join("+");
+        let members = names(&self.members);
         write!(out, "{}-{}:{}:{members}:{}", self.from, self.to, self.kind, self.phase)
     }
 }

@@ -1,19 +1,22 @@
 //! Starts the Kaspa nodes, the group and its forwarder, and causes the faults.
 
-use std::{fs, path::PathBuf, time::Duration};
+use std::{path::PathBuf, time::Duration};
 
 use anyhow::ensure;
+use futures::future::try_join_all;
 use igra_group::{Depths, SOMPI_PER_KAS, Sompi};
 
 use super::{
     audit::AuditLog,
-    policy::{self, DAILY_LIMIT},
+    observe::View,
+    policy::{self, DAILY_LIMIT, GUARDIAN},
     schedule::{Change, Kind, MEMBERS},
+    volumes::Volumes,
 };
 use crate::{
-    Fleet, FleetOptions, Flow, Profile, Service, TestbedOptions,
+    Fleet, FleetOptions, Flow, Profile, Service, SteppedClock, TestbedOptions,
     dag::Dag,
-    testbed::{confirm_policy, fleet_options, start_signers},
+    testbed::{fleet_options, sign_next_policy, start_signers},
     up::fresh_address,
 };
 
@@ -27,6 +30,7 @@ pub(super) const NODES: [&[usize]; MEMBERS.len()] = [&[0, 2], &[1, 3], &[2], &[3
 pub(super) const FORWARDERS_NODES: &[usize] = &[1, 2];
 
 const FUNDS: Sompi = Sompi(100_000 * SOMPI_PER_KAS);
+const BEHIND_SECONDS: i64 = -13 * 3_600;
 const READY_WITHIN: Duration = Duration::from_secs(120);
 /// A node fetches one block in each round trip, so with this one its download is slow.
 const SLOW: Flow = Flow::Delayed(Duration::from_millis(600));
@@ -39,8 +43,11 @@ pub(super) struct Site {
     pub recipient: String,
     pub logs: [AuditLog; MEMBERS.len()],
     pub is_killed: [bool; MEMBERS.len()],
-    /// The member that has lost its disk last, until it is ready again.
-    recovering: Option<usize>,
+    pub is_paused: [bool; MEMBERS.len()],
+    pub volumes: Volumes,
+    /// The members that have lost records since the run last took this list.
+    pub forgetful: Vec<usize>,
+    clocks: Vec<SteppedClock>,
 }
 
 impl Site {
@@ -56,7 +63,9 @@ impl Site {
         let mut options = TestbedOptions::new(Profile::Production, FUNDS);
         (options.size, options.signer_bin) = ((QUORUM as u8, MEMBERS.len() as u8), signer_bin);
         let nowhere = "grpc://127.0.0.1:1".to_owned();
-        let fleet = Fleet::prepare(FleetOptions { folder, ..fleet_options(&options, nowhere)? }).await?;
+        let mut fleet = Fleet::prepare(FleetOptions { folder, ..fleet_options(&options, nowhere)? }).await?;
+        let clocks = try_join_all(MEMBERS.map(|_| SteppedClock::build())).await?;
+        fleet.signers.iter_mut().zip(&clocks).for_each(|(signer, clock)| signer.use_clock(clock));
         eprintln!("starting {} Kaspa nodes", MEMBERS.len() + 1);
         let dag = Dag::start(MEMBERS.len(), seed).await?;
         Ok(Self {
@@ -66,7 +75,10 @@ impl Site {
             recipient: fresh_address(),
             logs: Default::default(),
             is_killed: Default::default(),
-            recovering: None,
+            is_paused: Default::default(),
+            volumes: Volumes::default(),
+            forgetful: Vec::new(),
+            clocks,
         })
     }
 
@@ -91,17 +103,58 @@ impl Site {
         self.fleet.await_coins(1, READY_WITHIN).await
     }
 
-    /// Begins or ends a fault. Returns whether the member has lost its database.
-    pub(super) async fn apply(&mut self, change: Change) -> anyhow::Result<bool> {
-        let Change { kind, member, begins, .. } = change;
-        if matches!(kind, Kind::Kill | Kind::LoseDisk) {
-            self.is_killed[member] = begins;
+    /// Begins or ends a fault. `view` is the last one.
+    pub(super) async fn apply(&mut self, change: &Change, view: &View) -> anyhow::Result<()> {
+        let Change { kind, ref members, begins, .. } = *change;
+        match kind {
+            Kind::Revert if begins => self.take_snapshots(members)?,
+            Kind::Revert => self.revert(members, view).await?,
+            Kind::Copy if begins => {
+                let running = Vec::from_iter(members.iter().copied().filter(|member| {
+                    self.responds(*member) && !self.volumes.recovering.contains_key(member)
+                }));
+                self.volumes.copies = self.fleet.start_copies(&running)?;
+            }
+            Kind::Copy => self.volumes.copies.clear(),
+            Kind::NewDisks => self.volumes.to_replace.extend(members.iter().filter(|_| begins)),
+            Kind::RemoveGuardian => {
+                let guardians = Vec::from_iter((!begins).then(|| GUARDIAN.to_owned()));
+                sign_next_policy(&self.fleet, |policy| policy.restrictions.guardians.clone_from(&guardians))
+                    .await?;
+            }
+            _of_each_member => {
+                for member in members {
+                    self.apply_to(*member, kind, begins).await?;
+                }
+            }
         }
+        Ok(())
+    }
+
+    /// Whether the member's process runs, and is not paused.
+    pub(super) fn responds(&self, member: usize) -> bool {
+        !self.is_killed[member] && !self.is_paused[member]
+    }
+
+    async fn apply_to(&mut self, member: usize, kind: Kind, begins: bool) -> anyhow::Result<()> {
+        self.is_killed[member] = if matches!(kind, Kind::Kill | Kind::LoseDisk | Kind::ShutDown) {
+            begins
+        } else {
+            self.is_killed[member]
+        };
+        self.is_paused[member] = if kind == Kind::Pause { begins } else { self.is_paused[member] };
         let during = |flow: Flow| if begins { flow } else { Flow::OPEN };
         match kind {
-            Kind::Kill | Kind::LoseDisk if !begins => self.fleet.signers[member].start()?,
+            Kind::Kill | Kind::LoseDisk | Kind::ShutDown if !begins => self.fleet.signers[member].start()?,
             Kind::Kill => self.fleet.signers[member].kill().await?,
-            Kind::LoseDisk => return self.lose_disk(member).await,
+            Kind::LoseDisk => self.lose_disk(member).await?,
+            Kind::ShutDown => _ = self.fleet.signers[member].stop().await?,
+            Kind::Pause if begins => self.fleet.signers[member].pause()?,
+            Kind::Pause => self.fleet.signers[member].unpause()?,
+            Kind::ClocksBehind => self.clocks[member].set(if begins { BEHIND_SECONDS } else { 0 })?,
+            Kind::Revert | Kind::Copy | Kind::NewDisks | Kind::RemoveGuardian => {
+                unreachable!("it strikes a set of members")
+            }
             Kind::Cut => self.dag.peers[member].rpc.set(during(Flow::Cut)),
             Kind::Mute => self.dag.peers[member].rpc.set(during(Flow::Held)),
             Kind::Stall | Kind::Lag | Kind::Resync | Kind::CatchUp if !begins => self.dag.heal(member).await,
@@ -120,20 +173,7 @@ impl Site {
                 self.dag.disturb(member, SLOW).await?;
             }
         }
-        Ok(false)
-    }
-
-    /// Does what the administrator of a new disk must do: confirm the owners' policy.
-    pub(super) async fn confirm_policies(&mut self) {
-        let Some(member) = self.recovering else { return };
-        let signer = &self.fleet.signers[member];
-        let Ok(group) = signer.api.group().await else { return };
-        if group.body["signedPolicy"]["confirmed"] == false {
-            // A signer that has just started refuses, and the next step tries again.
-            let _ = confirm_policy(&self.fleet, signer).await;
-        } else if signer.api.is_ready().await {
-            self.recovering = None;
-        }
+        Ok(())
     }
 
     /// The programs that have ended by themselves.
@@ -148,18 +188,5 @@ impl Site {
     pub(super) async fn stop(self) -> anyhow::Result<()> {
         drop(self.forwarder);
         self.fleet.stop().await.and(self.dag.stop().await)
-    }
-
-    /// The group tolerates one faulty member, so no second one loses its disk before the first has recovered.
-    async fn lose_disk(&mut self, member: usize) -> anyhow::Result<bool> {
-        let signer = &mut self.fleet.signers[member];
-        signer.kill().await?;
-        if *self.recovering.get_or_insert(member) != member {
-            eprintln!("         {} keeps its disk, because another member is still recovering", signer.name);
-            return Ok(false);
-        }
-        self.logs[member].read_before_loss(signer).await;
-        fs::remove_dir_all(&signer.data_dir)?;
-        Ok(true)
     }
 }

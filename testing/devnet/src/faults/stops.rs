@@ -4,6 +4,7 @@ use std::{
     collections::{BTreeMap, BTreeSet, VecDeque},
     io,
     process::Output,
+    time::Duration,
 };
 
 use futures::future::join_all;
@@ -23,6 +24,8 @@ use crate::testbed::sign_next_policy;
 
 /// The command runs after so many seconds, even if its request has not reached the planned phase.
 const AWAITS_PHASE_SECONDS: u64 = 15;
+/// Five seconds, and as much again because the run looks only now and then.
+const ARRIVES_WITHIN: Duration = Duration::from_secs(10);
 
 #[derive(Default)]
 pub(super) struct Stops {
@@ -38,15 +41,18 @@ pub(super) struct Stops {
     commands: JoinSet<(usize, io::Result<Output>)>,
     /// The hashes that the owners' policy lifts.
     lifted: BTreeSet<String>,
+    /// The time of the last view.
+    time: Duration,
 }
 
 /// A stop that its command has reported as binding.
 pub(super) struct Binding {
     pub stop: Stop,
     /// The members that have confirmed it.
-    pub members: Vec<usize>,
-    /// The event key of its own request, if no other member has run between that request and the command's success.
-    pub unseen_by_others: Option<String>,
+    members: Vec<usize>,
+    /// The event keys of the requests whose signatures were beyond recall when the command ended. None until the next
+    /// view has shown them.
+    pub excused: Option<BTreeSet<String>>,
 }
 
 struct Begun {
@@ -55,8 +61,8 @@ struct Begun {
     /// The number of its request.
     request: usize,
     stage: Stage,
-    /// The members that have run since the stop began.
-    has_run: BTreeSet<usize>,
+    /// How long the command has run without reaching any of its members that respond.
+    late_by: Duration,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -86,15 +92,13 @@ impl Stops {
         requests: &mut Vec<Request>,
     ) -> anyhow::Result<()> {
         let second = view.time.as_secs();
+        self.follow(site, view, requests);
         while let Some(plan) = self.planned.pop_front_if(|plan| plan.from <= second) {
             let begun = Begun::new(plan, self.begun.len(), requests);
             if begun.plan.phase != Phase::Before {
                 send(site, &mut requests[begun.request]).await;
             }
             self.begun.push(begun);
-        }
-        for begun in &mut self.begun {
-            begun.has_run.extend((0..MEMBERS.len()).filter(|member| !site.is_killed[*member]));
         }
         let mut outcomes = self.issue(site, second, requests).await?;
         while let Some(ended) = self.commands.try_join_next() {
@@ -104,7 +108,7 @@ impl Stops {
         }
         for (number, outcome) in outcomes {
             let request = &mut requests[self.begun[number].request];
-            self.note(number, outcome, &request.key, second);
+            self.note(number, outcome, second);
             if request.is_withheld {
                 send(site, request).await;
             }
@@ -157,8 +161,38 @@ impl Stops {
         Ok(outcomes)
     }
 
-    /// Records the outcome of a stop's command. `key` is the event key of the stop's request.
-    fn note(&mut self, number: usize, outcome: Outcome, key: &str, second: u64) {
+    /// The stops whose commands have kept members that respond waiting for too long.
+    pub(super) fn late(&self) -> impl Iterator<Item = &PlannedStop> {
+        self.begun.iter().filter(|begun| begun.late_by > ARRIVES_WITHIN).map(|begun| &begun.plan)
+    }
+
+    /// Notes what a view shows of the commands that run, and of those that had ended before it.
+    fn follow(&mut self, site: &Site, view: &View, requests: &[Request]) {
+        let passed = view.time - std::mem::replace(&mut self.time, view.time);
+        for begun in self.begun.iter_mut().filter(|begun| begun.stage == Stage::CommandRuns) {
+            let mut facts = site.logs.iter().flat_map(|log| &log.facts);
+            let has_arrived = facts.any(|fact| matches!(fact, Fact::Stopped(stop, _) if *stop == begun.stop));
+            if !has_arrived && begun.plan.members.iter().any(|member| view.members[*member].is_some()) {
+                begun.late_by += passed;
+            }
+        }
+        for Binding { members, excused, .. } in self.binding.values_mut() {
+            // The socket of a paused member holds whatever was sent to it.
+            let others = Vec::from_iter((0..MEMBERS.len()).filter(|member| !members.contains(member)));
+            let is_out = |request: &&Request| {
+                let may_have = |member: &usize| {
+                    request.has_partials[*member] || site.is_paused[*member] && !request.must_wait()
+                };
+                request.was_signed || others.iter().any(may_have)
+            };
+            excused.get_or_insert_with(|| {
+                requests.iter().filter(is_out).map(|request| request.key.clone()).collect()
+            });
+        }
+    }
+
+    /// Records the outcome of a stop's command.
+    fn note(&mut self, number: usize, outcome: Outcome, second: u64) {
         let begun = &mut self.begun[number];
         begun.stage = Stage::Issued;
         let members = match outcome {
@@ -169,9 +203,7 @@ impl Stops {
             }
         };
         eprintln!("{second:>5} s  {} is binding", begun.plan);
-        let is_unseen = begun.has_run.iter().all(|member| members.contains(member));
-        let unseen_by_others = is_unseen.then(|| key.to_owned());
-        self.binding.insert(number, Binding { stop: begun.stop.clone(), members, unseen_by_others });
+        self.binding.insert(number, Binding { stop: begun.stop.clone(), members, excused: None });
         self.succeeded += 1;
     }
 
@@ -249,7 +281,7 @@ impl Begun {
             StopKind::Halt => Stop::Halt(format!("stop {number}")),
         };
         requests.push(request);
-        Self { plan, stop, request: requests.len() - 1, stage: Stage::AwaitsPhase, has_run: BTreeSet::new() }
+        Self { plan, stop, request: requests.len() - 1, stage: Stage::AwaitsPhase, late_by: Duration::ZERO }
     }
 
     fn is_due(&self, site: &Site, request: &Request, second: u64) -> bool {
@@ -265,8 +297,9 @@ impl Begun {
 }
 
 /// Sends a request to all members, because one that has its cancel does not pass it on. The client repeats it.
-async fn send(site: &Site, request: &mut Request) {
+pub(super) async fn send(site: &Site, request: &mut Request) {
     request.is_withheld = false;
     let body = site.fleet.request(&request.id, &site.recipient, request.amount);
-    join_all(site.fleet.signers.iter().map(|signer| signer.api.post_event(&body))).await;
+    let members = site.fleet.signers.iter().enumerate().filter(|(member, _)| site.responds(*member));
+    join_all(members.map(|(_, signer)| signer.api.post_event(&body))).await;
 }

@@ -1,7 +1,7 @@
 //! Tests of a disk that went back in time: an old copy of a signer's store takes the place of the newer one. Until
 //! every coin that a forgotten promise could spend has moved, that signer only promises to move them.
 
-use std::{cell::RefCell, collections::BTreeSet, fs, path::Path};
+use std::{cell::RefCell, collections::BTreeSet, fs};
 
 use futures::future::join_all;
 use igra_tx::{
@@ -11,7 +11,7 @@ use igra_tx::{
 use serde_json::Value;
 use tempfile::TempDir;
 
-use crate::world::{FUNDS, Plan, World};
+use crate::world::{FUNDS, Plan, World, needs_confirmation};
 
 const EVERYBODY: [usize; 3] = [0, 1, 2];
 
@@ -102,10 +102,8 @@ async fn a_quorum_that_lost_its_stores_does_not_pay_a_cancelled_request() {
 
     world.until_group(0, has_a_tag).await;
     world.post("two", 0).await;
-    let only = serde_json::json!([{"missing": "confirmation"}]);
     for signer in [0, 1] {
-        let swept = |group: &Value| group["quarantine"]["missing"] == only || is_free(group);
-        assert!(!is_free(&world.until_group(signer, swept).await), "member {signer} may pay");
+        world.until_group(signer, needs_confirmation).await;
     }
     let health = world.fleet.signers[0].api.health().await.unwrap().body.to_string();
     assert!(health.contains("run igra recover"), "{health}");
@@ -119,7 +117,7 @@ async fn a_quorum_that_lost_its_stores_does_not_pay_a_cancelled_request() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-async fn a_marked_backup_is_quarantined_and_the_marker_goes_when_the_coins_are_swept() {
+async fn a_marked_backup_stays_apart_until_it_rejoins_and_is_then_swept() {
     let mut world = World::start(Plan::default()).await;
     let before = world.pay("one", 0).await;
     world.fleet.signers[2].stop().await.unwrap();
@@ -130,11 +128,13 @@ async fn a_marked_backup_is_quarantined_and_the_marker_goes_when_the_coins_are_s
     let group = world.until_group(2, has_a_tag).await;
     assert_eq!(group["quarantine"]["causes"], serde_json::json!(["backup"]));
     assert!(!world.fleet.signers[2].api.is_ready().await);
+    assert!(group["quarantine"]["copy"] == true && !marker.exists(), "{group}");
+    world.fleet.signers[2]
+        .command(&["quarantine", "rejoin", "--reason", "it replaces the disk"])
+        .await
+        .unwrap();
     world.until_group(2, is_free).await;
     world.ready().await;
-    world
-        .eventually(async || if marker.exists() { Err("the marker stays".to_owned()) } else { Ok(()) })
-        .await;
 
     world.fleet.signers[1].stop().await.unwrap();
     let afterwards = world.pay("two", 2).await;
@@ -157,13 +157,8 @@ async fn pay_with_promises_of(world: &World, id: &str, signers: &[usize]) -> Str
 
 /// Stops these signers, copies their stores and starts them again.
 pub async fn keep_copies(world: &mut World, signers: &[usize]) -> Vec<TempDir> {
-    let mut copies = Vec::new();
     stop(world, signers).await;
-    for signer in signers {
-        let copy = tempfile::tempdir().unwrap();
-        copy_folder(&world.fleet.signers[*signer].data_dir, copy.path());
-        copies.push(copy);
-    }
+    let copies = signers.iter().map(|signer| world.fleet.signers[*signer].snapshot().unwrap()).collect();
     start(world, signers).await;
     copies
 }
@@ -177,10 +172,7 @@ pub async fn put_back(world: &mut World, signers: &[usize], copies: &[TempDir]) 
 /// The same for signers that do not run.
 pub fn start_on_copies(world: &mut World, signers: &[usize], copies: &[TempDir]) {
     for (signer, copy) in signers.iter().zip(copies) {
-        let store = &world.fleet.signers[*signer].data_dir;
-        fs::remove_dir_all(store).unwrap();
-        fs::create_dir(store).unwrap();
-        copy_folder(copy.path(), store);
+        world.fleet.signers[*signer].revert(copy.path()).unwrap();
     }
     for signer in signers {
         world.fleet.signers[*signer].start().unwrap();
@@ -198,20 +190,6 @@ async fn start(world: &mut World, signers: &[usize]) {
         world.fleet.signers[*signer].start().unwrap();
     }
     world.ready().await;
-}
-
-fn copy_folder(from: &Path, to: &Path) {
-    for entry in fs::read_dir(from).unwrap() {
-        let (entry, target) = (entry.as_ref().unwrap(), to.join(entry.as_ref().unwrap().file_name()));
-        let kind = entry.file_type().unwrap();
-        if kind.is_dir() {
-            fs::create_dir(&target).unwrap();
-            copy_folder(&entry.path(), &target);
-        } else if kind.is_file() {
-            // Anything else is the socket for orders, which each start makes again.
-            fs::copy(entry.path(), target).unwrap();
-        }
-    }
 }
 
 /// Waits until a signer has left quarantine. Returns its last tag, because each further sign of a loss brings another

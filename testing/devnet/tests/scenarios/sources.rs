@@ -81,6 +81,22 @@ async fn a_message_that_an_administrator_forbade_is_refused() {
     world.stop().await;
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_packet_that_is_cancelled_by_its_guid_before_it_arrives_is_refused() {
+    let world = start().await;
+    let body: Value = world.shell("cat docs/examples/layerzero.json").await.parse().unwrap();
+    // The GUID follows the 81 bytes of the packet's header.
+    let guid = &body["layerzero"]["packet"].as_str().unwrap().trim_start_matches("0x")[162..226];
+
+    world.shell(&format!("igra cancel 0x{guid} --key --reason forged --yes {}", world.urls())).await;
+
+    let answer = world.fleet.signers[0].api.post_event(&body).await.unwrap().body;
+    assert!(answer["code"] == "cancelled" || answer["state"] == "void", "{answer}");
+    let why = world.shell(&format!("igra why 0x{guid} --key {}", world.urls())).await;
+    assert!(why.contains("forged"), "{why}");
+    world.stop().await;
+}
+
 /// A group whose policy has all sources of the page.
 async fn start() -> World {
     let mut world = World::prepare(World::node().await, Plan::default()).await;

@@ -4,6 +4,7 @@ mod cancels;
 mod clock;
 mod guardians;
 mod limits;
+mod volumes;
 
 use std::time::{Duration, Instant};
 

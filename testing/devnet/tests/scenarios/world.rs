@@ -29,6 +29,8 @@ const FAST_BLOCKS: Duration = Duration::from_millis(50);
 
 /// How a world is set up. The default is the simplest one.
 pub struct Plan {
+    /// The threshold, and the number of members.
+    pub size: (u8, u8),
     pub quorum: Option<u8>,
     pub environment: Vec<(&'static str, &'static str)>,
     pub policy: PolicyFile,
@@ -50,6 +52,7 @@ pub struct World {
 impl Default for Plan {
     fn default() -> Self {
         Self {
+            size: (2, 3),
             quorum: None,
             environment: vec![],
             policy: PolicyFile::default(),
@@ -139,8 +142,8 @@ impl World {
     fn options(node: &Node, recipient: &str, plan: Plan) -> FleetOptions {
         let own = |(name, value): (&str, &str)| (name.to_owned(), value.to_owned());
         FleetOptions {
-            threshold: 2,
-            members: 3,
+            threshold: plan.size.0,
+            members: plan.size.1,
             quorum: plan.quorum,
             kaspa_node: node.rpc_url(),
             own_nodes: plan.own_nodes,
@@ -298,10 +301,11 @@ impl World {
         }
     }
 
-    /// Tells a member that has lost records that nothing forbidden is missing, once it waits for nothing else.
+    /// Tells a member that has lost records that nothing forbidden is missing, once it asks for that.
     pub async fn confirm_records(&self, signer: usize) {
-        let only = serde_json::json!([{"missing": "confirmation"}]);
-        self.until_group(signer, |group| group["quarantine"]["missing"] == only).await;
+        let has_read_chain =
+            |group: &Value| group["quarantine"]["tag"].is_string() && group["history"]["decided"] == true;
+        self.until_group(signer, |group| needs_confirmation(group) && has_read_chain(group)).await;
         let confirm = ["quarantine", "confirm", "--reason", "all is repeated"];
         self.fleet.signers[signer].command(&confirm).await.unwrap();
     }
@@ -341,6 +345,11 @@ impl World {
         self.fleet.stop().await.unwrap();
         self.node.stop().await.unwrap();
     }
+}
+
+pub fn needs_confirmation(group: &Value) -> bool {
+    let missing = group["quarantine"]["missing"].as_array();
+    missing.is_some_and(|missing| missing.iter().any(|it| it["missing"] == "confirmation"))
 }
 
 /// The transaction that a view of an event names.

@@ -1,6 +1,9 @@
 //! Tests cancels and halts that reach alpha and beta while gamma is down.
 
-use std::collections::BTreeMap;
+use std::{
+    collections::BTreeMap,
+    time::{Duration, Instant},
+};
 
 use igra_config::PolicyFile;
 use igra_devnet::{Flow, Link};
@@ -14,9 +17,11 @@ use crate::{
     world::{Plan, World},
 };
 
-const STOPPED: &str = "stopped";
+pub(super) const STOPPED: &str = "stopped";
 /// A request that is held like [`STOPPED`], and is not cancelled.
-const OTHER: &str = "other";
+pub(super) const OTHER: &str = "other";
+/// `igra` gives up on a request after so long.
+const ONE_TIMEOUT: Duration = Duration::from_secs(15);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_signature_from_before_a_cancel_does_not_reach_a_member_that_returns() {
@@ -74,13 +79,65 @@ async fn a_cancel_survives_the_restore_of_one_disk() {
     world.stop().await;
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_cancel_waits_only_briefly_for_a_member_that_hangs() {
+    let (world, _) = with_two_held_requests().await;
+    world.fleet.signers[BETA].pause().unwrap();
+    let began = Instant::now();
+
+    let told = world.shell(&format!("igra cancel {STOPPED} --reason mistake {} 2>&1", world.urls())).await;
+    let why = world.shell(&format!("igra why {STOPPED} {}", world.urls())).await;
+
+    assert!(began.elapsed() < ONE_TIMEOUT, "{:?}", began.elapsed());
+    assert!(told.contains("the cancel is binding") && why.contains("mistake"), "{told}{why}");
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only long-tests"]
+async fn a_member_with_a_new_disk_adopts_a_cancel_that_only_one_peer_has() {
+    let mut world = World::start(Plan { size: (3, 4), ..plan(PolicyFile::default()) }).await;
+    let earlier = world.pay("earlier", BETA).await;
+    world.forbid(&[ALPHA], &World::key("unknown"), "a mistake").await;
+
+    replace_disk(&mut world, BETA).await;
+
+    world.until_group(BETA, |group| group["quarantine"].is_object()).await;
+    world.ready().await;
+    world.paid_once(&[earlier, world.pay("later", BETA).await]).await;
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes a minute; cargo xtask test --only long-tests"]
+async fn a_void_keeps_its_reason_when_all_disks_are_replaced_in_turn() {
+    let mut world = World::start(plan(PolicyFile::default())).await;
+    world.forbid(&EVERYBODY, &World::key(STOPPED), "a forged invoice").await;
+    world.until(STOPPED, ALPHA, |view| view["state"] == "void").await;
+
+    for member in EVERYBODY {
+        replace_disk(&mut world, member).await;
+        world.until_group(member, |group| group["quarantine"].is_object()).await;
+        world.ready().await;
+    }
+
+    for member in EVERYBODY {
+        let view = world.until(STOPPED, member, |view| view["state"] == "void").await;
+        assert_eq!(view["stops"][0]["reason"], "a forged invoice", "{view}");
+    }
+    let why = world.shell(&format!("igra why {STOPPED} {}", world.urls())).await;
+    assert!(why.contains("a forged invoice") && !why.contains("--replaces"), "{why}");
+    world.stop().await;
+}
+
 /// gamma is down and so is the link to beta's node, so the payment of [`STOPPED`] has only alpha's signature.
 async fn signed_by_alpha_alone() -> (World, Link) {
     let node = World::node().await;
     let betas_node = Link::to(node.options().rpc.unwrap()).await.unwrap();
     let own_nodes = BTreeMap::from([("beta".to_owned(), betas_node.rpc_url())]);
     let mut world = World::start_on(node, Plan { own_nodes, ..plan(PolicyFile::default()) }).await;
-    world.fleet.signers[GAMMA].kill().await.unwrap();
+    // After a clean shutdown, its peers know that it is down, and queue their messages for it.
+    world.fleet.signers[GAMMA].stop().await.unwrap();
     betas_node.set(Flow::Cut);
     world.until_group(BETA, |group| group["nodeSynced"] == false).await;
     world.post(STOPPED, ALPHA).await;
@@ -89,7 +146,7 @@ async fn signed_by_alpha_alone() -> (World, Link) {
 }
 
 /// Also returns an earlier payment, by which a member with an empty database sees that it may have lost something.
-async fn with_two_held_requests() -> (World, String) {
+pub(super) async fn with_two_held_requests() -> (World, String) {
     let world = World::start(plan(PolicyFile::default())).await;
     let earlier = world.pay("earlier", ALPHA).await;
     change_policy(&world, |policy| policy.restrictions.above = vec![wait_of_12_hours()]).await;
@@ -100,7 +157,7 @@ async fn with_two_held_requests() -> (World, String) {
     (world, earlier)
 }
 
-async fn cancel_at_alpha_and_beta(world: &World) {
+pub(super) async fn cancel_at_alpha_and_beta(world: &World) {
     at_alpha_and_beta(world, &["forbid", "--reason", "a mistake", &World::key(STOPPED)]).await;
 }
 
@@ -111,7 +168,7 @@ async fn at_alpha_and_beta(world: &World, command: &[&str]) {
 }
 
 /// Starts gamma, and waits until it has its node and both peers.
-async fn bring_gamma_back(world: &mut World) {
+pub(super) async fn bring_gamma_back(world: &mut World) {
     world.fleet.signers[GAMMA].start().unwrap();
     for member in EVERYBODY {
         world

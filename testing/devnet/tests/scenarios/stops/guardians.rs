@@ -1,4 +1,4 @@
-//! Tests that a veto or freeze belongs to the guardian's name, and not to a key.
+//! Tests that a veto or freeze ends only when the policy lifts it.
 
 use igra_config::{Approver, ApproverScheme, PolicyFile};
 use igra_group::Digest;
@@ -9,7 +9,7 @@ use crate::world::{FUNDS, World};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "takes half a minute; cargo xtask test --only long-tests"]
-async fn a_new_key_for_a_guardian_lifts_neither_her_freeze_nor_her_veto() {
+async fn neither_a_new_key_nor_the_removal_of_a_guardian_lifts_her_freeze_or_her_veto() {
     let mut world = World::prepare(World::node().await, plan(PolicyFile::default())).await;
     let (stolen, new) = (key_of_anna(&world, "stolen").await, key_of_anna(&world, "new").await);
     let name_her = |policy: &mut PolicyFile| {
@@ -18,7 +18,7 @@ async fn a_new_key_for_a_guardian_lifts_neither_her_freeze_nor_her_veto() {
     };
     world.fleet.change_policy(name_her).unwrap();
     world.begin(&[FUNDS]).await;
-    stop_as_anna(&world, &format!("refuse {} --unseen", World::key("vetoed"))).await;
+    let veto = stop_as_anna(&world, &format!("refuse {} --unseen", World::key("vetoed"))).await;
     let freeze = stop_as_anna(&world, "freeze").await;
     for id in ["vetoed", "frozen"] {
         world.post(id, ALPHA).await;
@@ -33,6 +33,8 @@ async fn a_new_key_for_a_guardian_lifts_neither_her_freeze_nor_her_veto() {
     world.paid_once(std::slice::from_ref(&frozen)).await;
     until_held(&world, "vetoed", "refused_by_guardian", &EVERYBODY).await;
     change_policy(&world, |policy| policy.restrictions.guardians.clear()).await;
+    pays_nothing_but(&world, std::slice::from_ref(&frozen)).await;
+    change_policy(&world, |policy| policy.restrictions.lifted.push(veto)).await;
     world.paid_once(&[frozen, world.paid_at("vetoed", ALPHA).await]).await;
     world.stop().await;
 }
@@ -73,7 +75,7 @@ async fn an_administrator_restores_the_freeze_of_a_replaced_key_after_the_loss_o
 }
 
 /// Creates a key in this folder.
-async fn key_of_anna(world: &World, folder: &str) -> Approver {
+pub(super) async fn key_of_anna(world: &World, folder: &str) -> Approver {
     let keygen = format!("igra-signer keygen --member anna --network simnet --out {folder} --output json");
     let entry: Value = serde_json::from_str(&world.shell(&keygen).await).unwrap();
     let public_key = entry["publicKey"].as_str().unwrap().to_owned();
@@ -81,7 +83,7 @@ async fn key_of_anna(world: &World, folder: &str) -> Approver {
 }
 
 /// Returns the hash of the veto or freeze, which is binding.
-async fn stop_as_anna(world: &World, command: &str) -> Digest {
+pub(super) async fn stop_as_anna(world: &World, command: &str) -> Digest {
     let options = "--reason theft --config alpha/config.yaml --key stolen/signing.key --output json";
     let printed = world.shell(&format!("igra {command} {options}{}", world.urls())).await;
     let stop: Value = serde_json::from_str(&printed).unwrap();
