@@ -4,6 +4,7 @@
 pub mod everyday;
 mod origin;
 pub mod recreated;
+pub mod reverted;
 
 use std::fs;
 

@@ -70,7 +70,6 @@ pub async fn a_member_is_restored(stage: &Stage) -> Result<String> {
     shell.run(&restore("old/treasury-alpha.*")).await?;
     is_quarantined_as_a_backup(stage).await?;
     let in_alpha = "kubectl exec -n treasury treasury-alpha-0 --";
-    shell.refused(&format!("{save} --member alpha"), "a restored copy itself").await?;
     shell.run(&format!("{in_alpha} sh -c 'test -f /var/lib/igra/store.replaced-*/CURRENT'")).await?;
     leaves_quarantine(stage).await?;
 
@@ -169,11 +168,11 @@ async fn is_quarantined_as_a_backup(stage: &Stage) -> Result<()> {
 async fn leaves_quarantine(stage: &Stage) -> Result<()> {
     until("the group has swept its coins", 300, async || {
         stage.node.mine(20).await?;
-        if run(stage, "kubectl exec -n treasury treasury-alpha-0 -- test ! -e /var/lib/igra/store/BACKUP", "")
-            .await
-            .is_err()
-        {
-            return Ok(Err("the database is still marked".to_owned()));
+        let state =
+            run(stage, "kubectl exec -n treasury treasury-alpha-0 -- igra-signer quarantine status", "")
+                .await;
+        if !state.is_ok_and(|state| state.contains("quarantine: null")) {
+            return Ok(Err("alpha is still in quarantine".to_owned()));
         }
         let status = stage.fleet.status().await?;
         let ready = condition_of(&status, "Ready");

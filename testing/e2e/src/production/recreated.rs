@@ -59,7 +59,7 @@ async fn play(shell: &Shell<'_>, payee: &str) -> Result<String> {
     }
     let ask =
         "kubectl exec -n fund fund-alpha-0 -- igra-signer quarantine status --output json | tr -d ' \\n'";
-    prints(shell, ask, &[r#"[{"missing":"confirmation"}]"#]).await?;
+    prints(shell, ask, &[r#"{"missing":"confirmation"}"#]).await?;
     let messages = "kubectl get signergroup fund -n fund -o 'jsonpath={.status.members[*].message}'";
     prints(shell, messages, &["igra recover"]).await?;
     recover(shell).await?;
@@ -121,7 +121,7 @@ async fn recover(shell: &Shell<'_>) -> Result<()> {
     shell.back_up_now(GROUP).await
 }
 
-async fn prints(shell: &Shell<'_>, command: &str, texts: &[&str]) -> Result<()> {
+pub(super) async fn prints(shell: &Shell<'_>, command: &str, texts: &[&str]) -> Result<()> {
     until(&format!("{command} to print {texts:?}"), 180, async || {
         let told = shell.run(&format!("sleep 1; ({command}) 2>&1 || true")).await?;
         Ok(if texts.iter().all(|text| told.contains(text)) { Ok(()) } else { Err(told) })
