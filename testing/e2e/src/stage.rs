@@ -76,7 +76,7 @@ impl Stage {
     }
 
     /// The node of these tests makes two blocks a second. This brings it near the ten of mainnet.
-    pub async fn with_more_blocks(&self, scenario: impl Future<Output = Result<String>>) -> Result<String> {
+    pub async fn with_more_blocks<T>(&self, scenario: impl Future<Output = Result<T>>) -> Result<T> {
         let mining = async {
             loop {
                 self.node.mine(2).await?;

@@ -216,10 +216,11 @@ impl Checks {
     }
 
     /// Checks that the approvals of a signer are within the limit. Those that it saw dead, or accepted longer ago than
-    /// the window, do not count.
+    /// the window, do not count, nor do those that the chain cannot accept together with the `new` one.
     pub fn approves_within(
         &mut self,
         member: MemberIndex,
+        new: &ProposalId,
         limit: Sompi,
         now: UnixSeconds,
         approvals: &Approvals,
@@ -236,7 +237,12 @@ impl Checks {
                 && !self.voided.contains(&(member, *event))
                 && !self.spent.get(&(member, *event)).is_some_and(past)
         };
-        let events: BTreeSet<EventKey> = approvals.values().flatten().copied().filter(counts).collect();
+        let conflicts = |id: &ProposalId| {
+            let both = self.bodies.get(new).zip(self.bodies.get(id));
+            id != new && both.is_some_and(|(new, other)| new.shares_input_with(other))
+        };
+        let possible = approvals.iter().filter(|(id, _)| !conflicts(id)).flat_map(|(_, events)| events);
+        let events: BTreeSet<EventKey> = possible.copied().filter(counts).collect();
         let sum = model.sum(&events);
         if sum > limit {
             self.fail(format!("{member:?} approves {sum}, beyond its volume of {limit}"));

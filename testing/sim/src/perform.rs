@@ -148,6 +148,9 @@ impl<R: Rules> World<R> {
         self.checks.unpaying.extend(unpaying);
         approvals.retain(|id, _| !self.checks.unpaying.contains(id));
         for effect in effects {
+            if let Effect::Send { kind: MessageKind::Propose, body, .. } = effect {
+                self.checks.said(MessageKind::Propose, body);
+            }
             let Effect::Note(note) = effect else { continue };
             if let Note::Dead { proposal, .. } = note {
                 self.checks.dead.insert((member, *proposal));
@@ -185,7 +188,7 @@ impl<R: Rules> World<R> {
                 self.checks.limits.approved(*proposal, self.time);
                 if self.scenario.volume > 0 {
                     let limit = Sompi(self.scenario.volume);
-                    self.checks.approves_within(member, limit, now, &approvals, &self.model);
+                    self.checks.approves_within(member, proposal, limit, now, &approvals, &self.model);
                 }
             }
         }

@@ -1,7 +1,7 @@
 //! Checks what a proposal is for: that the policy allows its payments, or that there is a reason for its void.
 
 use crate::{
-    facts::Facts,
+    facts::{Facts, tracked::Tracked},
     parts::{events::session::Session, marks::is_mark},
     prelude::*,
 };
@@ -49,11 +49,11 @@ impl<R: Rules> Facts<'_, R> {
         if events.len() > usize::from(self.policy.rules.batch.most) {
             return Err(Refusal::new(RefusalCode::Policy, "batch"));
         }
-        let mut beside = Vec::new();
+        let mut beside = Beside { payments: Vec::new(), displaced: self.displaced_by(proposal) };
         let mut refused: Option<Refusal> = None;
         for event in events {
             match self.check_payment(event, &beside) {
-                Ok(entry) => beside.push(entry),
+                Ok(entry) => beside.payments.push(entry),
                 Err(refusal) => match &mut refused {
                     Some(first) => first.events.push(*event),
                     None => refused = Some(refusal.about(event)),
@@ -70,6 +70,23 @@ impl<R: Rules> Facts<'_, R> {
         self.check_lane(proposal)
     }
 
+    /// The other requests whose approved or signed payments all share an input with the proposal. The chain accepts either
+    /// the proposal or those payments, so they can use the same part of a spending limit.
+    fn displaced_by(&self, proposal: &Proposal) -> BTreeSet<EventKey> {
+        let may_pay = |tracked: &Tracked| {
+            tracked.is(ProposalKind::Pay)
+                && tracked.is_live()
+                && (tracked.binds() || tracked.assembled.is_some())
+        };
+        let conflicts =
+            |tracked: Tracked| tracked.body().is_some_and(|body| proposal.shares_input_with(body));
+        let rivals = proposal.inputs.iter().flat_map(|coin| self.spending(&coin.outpoint));
+        let rivals = rivals.filter(|tracked| tracked.binds() && may_pay(tracked));
+        let others =
+            rivals.flat_map(|tracked| tracked.events()).filter(|event| !proposal.events.contains(event));
+        others.filter(|event| self.naming(event).filter(may_pay).all(conflicts)).copied().collect()
+    }
+
     fn check_lane(&self, proposal: &Proposal) -> Result<(), Refusal> {
         if proposal.lane() != self.lane_of(&proposal.events) {
             return Err(Refusal::new(
@@ -80,11 +97,11 @@ impl<R: Rules> Facts<'_, R> {
         Ok(())
     }
 
-    /// Checks that a request may be paid together with those in `beside`, and returns its spending-limit entry.
+    /// Checks that a request may be paid as a part of a transaction, and returns its spending-limit entry.
     pub(crate) fn check_payment(
         &self,
         event: &EventKey,
-        beside: &[(EventKey, VolumeEntry)],
+        beside: &Beside,
     ) -> Result<(EventKey, VolumeEntry), Refusal> {
         self.refuse_ended(event)?;
         if self.chain.link(event).is_some() {

@@ -1,10 +1,10 @@
 //! The records for the policy's rules: the payments that spending limits count, source names, and the previous policy.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use borsh::{BorshDeserialize, BorshSerialize};
 use igra_group::{ConfigDigest, Digest, MemberIndex, Sompi};
-use igra_tx::{Output, Script};
+use igra_tx::{EventKey, Output, Script};
 
 use crate::values::{Policy, PolicySignature, SourceName, UnixSeconds, VerifiedEvent};
 
@@ -44,6 +44,19 @@ pub(crate) struct VolumeEntry {
 pub(crate) enum VolumeState {
     Reserved,
     Spent { at: UnixSeconds },
+}
+
+/// What the rest of a transaction changes for the spending limits of one of its payments.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Beside {
+    /// Its earlier payments, which count.
+    pub payments: Vec<(EventKey, VolumeEntry)>,
+    /// The reserved payments that the chain can never accept together with it, which do not count.
+    pub displaced: BTreeSet<EventKey>,
+}
+
+impl Beside {
+    pub(crate) const NOTHING: Self = Self { payments: Vec::new(), displaced: BTreeSet::new() };
 }
 
 impl VolumeEntry {

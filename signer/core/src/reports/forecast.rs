@@ -72,7 +72,13 @@ impl<R: Rules> Coordinator<R> {
     }
 
     fn forecast_new(&self, event: &VerifiedEvent, now: Now) -> Forecast {
-        match self.facts().evaluate_policy(event, Dates::of_unknown(None, now.utc), false, &[], now.utc) {
+        match self.facts().evaluate_policy(
+            event,
+            Dates::of_unknown(None, now.utc),
+            false,
+            &Beside::NOTHING,
+            now.utc,
+        ) {
             Verdict::Allow => {}
             Verdict::Hold { denial, .. } => {
                 return Forecast::Held { denial, by: self.exceeded_limits(event, now.utc) };

@@ -55,7 +55,7 @@ impl<R: Rules> Coordinator<R> {
     /// See [`Demand`]. Each request counts with the policy's result at its last check.
     pub fn demand(&self, reserve: &Script) -> Demand {
         let payable = self.chain.funds_now(&self.setup.group).everything;
-        let spare = self.facts().spare_for(reserve, None, &[]).unwrap_or_default();
+        let spare = self.facts().spare_for(reserve, None, &Beside::NOTHING).unwrap_or_default();
         let (read_at_daa, paid_out) = (self.chain.view.virtual_daa, self.chain.unread_outflow());
         let largest_open = self.events.owed.largest();
         let mut demand = Demand { payable, read_at_daa, paid_out, spare, largest_open, ..Demand::default() };

@@ -95,7 +95,7 @@ impl<R: Rules> Coordinator<R> {
     /// The spending limits that the payment would exceed now, each with the time when it will allow the payment.
     pub(crate) fn exceeded_limits(&self, event: &VerifiedEvent, now: UnixSeconds) -> Vec<HeldBy> {
         let held = self.policy.rules.volumes_for(event).filter_map(|(place, rule)| {
-            let used = self.policy.volumes.used(rule, event, &[], now);
+            let used = self.policy.volumes.used(rule, event, &Beside::NOTHING, now);
             let over = used.saturating_add(event.payment.amount).checked_sub(rule.limit)?;
             let until = || self.policy.volumes.frees_at(rule, event, over, now);
             (over > Sompi::ZERO).then(|| HeldBy { rule: place, used, limit: rule.limit, until: until() })

@@ -240,8 +240,9 @@ fn a_payment_in_the_chain_counts_in_volumes_even_if_the_signers_own_approval_is_
     assert!(step.effects.iter().any(is_dead), "{step:?}");
     let volume = Volume { window: VolumeWindow::UtcDay, limit: Sompi(1), scope: VolumeScope::Group };
     signer.take(Input::Policy(Policy { volumes: vec![volume.clone()], ..policy() }));
-    let used =
-        |signer: &Signer| signer.coordinator.policy.volumes.used(&volume, &event(3), &[], signer.now.utc);
+    let used = |signer: &Signer| {
+        signer.coordinator.policy.volumes.used(&volume, &event(3), &crate::Beside::NOTHING, signer.now.utc)
+    };
     assert_eq!(used(&signer), Sompi(2 * first.payment.amount.0), "its own payment and the rival's");
     signer.reorganise(2, 136);
     assert_eq!(used(&signer), first.payment.amount);

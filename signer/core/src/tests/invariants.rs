@@ -51,8 +51,8 @@ struct Played {
     promises: u64,
     /// The approvals that other members sent: proposal and member.
     told: BTreeSet<(igra_tx::ProposalId, u8)>,
-    /// The events for which the signer approved a payment.
-    approved: BTreeSet<EventKey>,
+    /// The payments that the signer approved.
+    approved: BTreeSet<igra_tx::ProposalId>,
     /// The voids that the signer asked its key to sign. They pay nobody, so they use no spending limit.
     voids: BTreeSet<igra_tx::ProposalId>,
 }
@@ -115,7 +115,7 @@ impl Played {
             if let Message::Approve(approve) = message
                 && !self.voids.contains(&approve.proposal)
             {
-                self.approved.extend(approve.events);
+                self.approved.insert(approve.proposal);
             }
         }
         step
@@ -142,7 +142,10 @@ impl Played {
 
     /// How much of the group's spending limit the signer's approvals use.
     fn promised(&self) -> Sompi {
-        Sompi(self.approved.len() as u64 * event(0).payment.amount.0)
+        // The chain accepts one payment from each UTXO.
+        let pays =
+            |coin: &u8| (0..EVENTS).any(|event| self.approved.contains(&self.proposal(event, *coin).id()));
+        Sompi((0..COINS.len() as u8).filter(pays).count() as u64 * event(0).payment.amount.0)
     }
 }
 

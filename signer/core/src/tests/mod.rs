@@ -15,6 +15,7 @@ mod clock;
 mod closing;
 mod contradictions;
 mod crashes;
+mod displacing;
 mod dividing;
 mod editing;
 mod exits;

@@ -10,7 +10,7 @@ use super::{
     timelock::{DELAY, deliver, pass, restart, with_baseline},
     *,
 };
-use crate::{EndedEvent, Forecast, PastEvent, SourceName, SourceRules, StoreWarnings};
+use crate::{Beside, EndedEvent, Forecast, PastEvent, SourceName, SourceRules, StoreWarnings};
 
 const KAS: u64 = 100_000_000;
 const OLD: u8 = 1;
@@ -87,7 +87,8 @@ fn a_surplus_leaves_the_whole_limit_to_a_payment_in_the_same_transaction() {
     events.iter().for_each(|event| drop(signer.take(Input::Event(event.clone()))));
     let beside = |other: &VerifiedEvent| {
         let entry = crate::VolumeEntry::of(other, crate::VolumeState::Reserved);
-        signer.coordinator.facts().verdict_beside(&key(&event(1)), &[(key(other), entry)]).unwrap().code()
+        let beside = Beside { payments: vec![(key(other), entry)], ..Beside::NOTHING };
+        signer.coordinator.facts().verdict_beside(&key(&event(1)), &beside).unwrap().code()
     };
 
     assert_eq!([beside(&events[0]), beside(&events[2])], [None, Some(DenialCode::VolumeExceeded)]);
@@ -402,7 +403,8 @@ fn hold_beside(
     event: &VerifiedEvent,
     batch: &[(EventKey, crate::VolumeEntry)],
 ) -> Option<String> {
-    match signer.coordinator.facts().verdict_beside(&key(event), batch).unwrap() {
+    let beside = Beside { payments: batch.to_vec(), ..Beside::NOTHING };
+    match signer.coordinator.facts().verdict_beside(&key(event), &beside).unwrap() {
         crate::Verdict::Allow => None,
         crate::Verdict::Hold { denial, .. } => Some(denial.allowed),
         crate::Verdict::Deny { denial } => panic!("{denial:?}"),

@@ -412,7 +412,12 @@ fn unloaded_payments_count_once_against_the_limits_whatever_loads_them_again() {
     let (rules, signed) = (signer.coordinator.policy.rules.clone(), Vec::from_iter(&signed));
     let counted_once = |signer: &Signer| {
         for rule in &rules.volumes {
-            let used = signer.coordinator.policy.volumes.used(rule, &event(99), &[], signer.now.utc);
+            let used = signer.coordinator.policy.volumes.used(
+                rule,
+                &event(99),
+                &crate::Beside::NOTHING,
+                signer.now.utc,
+            );
             assert_eq!(used, Sompi(6 * event(0).payment.amount.0));
         }
     };

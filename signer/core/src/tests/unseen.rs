@@ -150,7 +150,8 @@ fn a_payment_without_change_stays_in_doubt_until_an_administrator_says_that_it_w
     assert_eq!(waiting[0].events.iter().map(|view| view.event).collect::<Vec<_>>(), [key(&event)]);
     signer.now.utc.0 += 600;
     assert_eq!(signer.coordinator.open_events(signer.now.utc)[&OpenState::Stuck].count, 1);
-    let refused = signer.coordinator.facts().check_payment(&key(&event), &[]).unwrap_err();
+    let refused =
+        signer.coordinator.facts().check_payment(&key(&event), &crate::Beside::NOTHING).unwrap_err();
     assert_eq!(refused.code, RefusalCode::Accepted);
     let lost = Input::CoinsLost { event: key(&event), reason: "anna: it is gone".to_owned() };
     assert_eq!(signer.take(lost).ignored(), Some(Ignored::MaybePaid), "that would pay it twice");

@@ -207,7 +207,12 @@ fn finalise_another_payment(signer: &mut Signer, daa_score: u64) {
 
 /// The sompi that count against a limit of one day.
 fn used(signer: &Signer) -> u64 {
-    signer.coordinator.policy.volumes.used(&one_in(DAY).volumes[0], &event(2), &[], signer.now.utc).0
+    signer
+        .coordinator
+        .policy
+        .volumes
+        .used(&one_in(DAY).volumes[0], &event(2), &crate::Beside::NOTHING, signer.now.utc)
+        .0
 }
 
 #[test]

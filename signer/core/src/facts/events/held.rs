@@ -71,7 +71,7 @@ impl<'a, R: Rules> Facts<'a, R> {
         &self,
         event: &VerifiedEvent,
         is_late: impl Fn(&Policy) -> bool,
-        beside: &[(EventKey, VolumeEntry)],
+        beside: &Beside,
         now: UnixSeconds,
     ) -> Option<Verdict> {
         let previous = self.policies().nth(1)?;

@@ -79,7 +79,8 @@ impl<R: Rules> Facts<'_, R> {
         if self.accepted_payment(&event.payment.event).is_some() {
             return Intake::New;
         }
-        match self.evaluate_policy(event, Dates::of_unknown(note, now.utc), false, &[], now.utc) {
+        match self.evaluate_policy(event, Dates::of_unknown(note, now.utc), false, &Beside::NOTHING, now.utc)
+        {
             Verdict::Deny { denial } => Intake::Denied(denial),
             Verdict::Allow | Verdict::Hold { .. } => match self.limit_reached(event, false) {
                 Some(waiting) => Intake::Full { waiting },

@@ -13,7 +13,7 @@ impl<R: Rules> Facts<'_, R> {
         &self,
         payment: &Payment,
         approved: bool,
-        beside: &[(EventKey, VolumeEntry)],
+        beside: &Beside,
     ) -> Option<Verdict> {
         if approved || !R::holds(Rule::Surplus) {
             return None;
@@ -28,7 +28,7 @@ impl<R: Rules> Facts<'_, R> {
         &self,
         recipient: &Script,
         judged: Option<EventKey>,
-        beside: &[(EventKey, VolumeEntry)],
+        beside: &Beside,
     ) -> Option<Sompi> {
         let policies = self.policies().filter(|policy| policy.is_reserve(recipient));
         let low = policies.filter_map(|policy| Some(policy.restrictions.reserve.as_ref()?.low.0)).max()?;
@@ -39,7 +39,7 @@ impl<R: Rules> Facts<'_, R> {
         }
         // If every waiting payment to the reserve counted, two would block each other.
         let comes_first = |event: &EventKey| {
-            beside.iter().any(|(other, _)| other == event)
+            beside.payments.iter().any(|(other, _)| other == event)
                 || self.naming(event).any(|it| it.binds() && it.is_live() && it.is(ProposalKind::Pay))
         };
         let earlier =

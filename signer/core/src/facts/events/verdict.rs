@@ -12,17 +12,13 @@ use crate::{
 
 impl<R: Rules> Facts<'_, R> {
     pub(crate) fn verdict_on(&self, event: &EventKey) -> Option<Verdict> {
-        self.verdict_beside(event, &[])
+        self.verdict_beside(event, &Beside::NOTHING)
     }
 
-    /// The verdict on a request that shares a transaction with the payments in `beside`. The deadline applies only
+    /// The verdict on a request as a part of a transaction. The deadline applies only
     /// while this signer has approved no payment that may still become final. A cancel or rejected evidence always
     /// applies.
-    pub(crate) fn verdict_beside(
-        &self,
-        event: &EventKey,
-        beside: &[(EventKey, VolumeEntry)],
-    ) -> Option<Verdict> {
+    pub(crate) fn verdict_beside(&self, event: &EventKey, beside: &Beside) -> Option<Verdict> {
         let session = self.events.sessions.get(event)?;
         if let Some(denial) = self.events.doubt(event) {
             return Some(Verdict::Deny { denial });
@@ -63,7 +59,7 @@ impl<R: Rules> Facts<'_, R> {
         event: &VerifiedEvent,
         dates: Dates,
         approved: bool,
-        beside: &[(EventKey, VolumeEntry)],
+        beside: &Beside,
         now: UnixSeconds,
     ) -> Verdict {
         if let Some(denial) = (!approved).then(|| self.duplicate_of_other_source(event)).flatten() {

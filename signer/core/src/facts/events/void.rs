@@ -29,7 +29,8 @@ pub enum VoidReason {
 impl<R: Rules> Facts<'_, R> {
     pub(crate) fn void_reason(&self, event: &EventKey) -> Option<VoidReason> {
         self.void_reason_or(event, |event| {
-            let verdict = self.policy.rules.verdict(event, &self.policy.volumes, &[], self.setup.now.utc);
+            let verdict =
+                self.policy.rules.verdict(event, &self.policy.volumes, &Beside::NOTHING, self.setup.now.utc);
             matches!(verdict, Verdict::Deny { .. }).then_some(VoidReason::Denied)
         })
     }

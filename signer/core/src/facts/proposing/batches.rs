@@ -93,7 +93,7 @@ impl<R: Rules> Facts<'_, R> {
     }
 
     /// Whether more members than `can_spare` allows named the request in a refusal within the last round of views.
-    fn was_refused(&self, event: &EventKey) -> bool {
+    pub(crate) fn was_refused(&self, event: &EventKey) -> bool {
         let refused = self.proposals.rounds.get(event).map(|round| &round.refused_by_name);
         refused.is_some_and(|by| by.values().filter(|view| self.is_recent(**view)).count() > self.can_spare())
     }
@@ -135,11 +135,11 @@ impl<R: Rules> Facts<'_, R> {
 
     /// The requests that the policy allows together. Earlier ones take precedence.
     fn allowed_together(&self, events: &[EventKey]) -> Vec<EventKey> {
-        let mut beside: Vec<(EventKey, VolumeEntry)> = Vec::new();
+        let mut beside = Beside::NOTHING;
         for event in events {
-            beside.extend(self.check_payment(event, &beside).ok());
+            beside.payments.extend(self.check_payment(event, &beside).ok());
         }
-        beside.into_iter().map(|(event, _)| event).collect()
+        beside.payments.into_iter().map(|(event, _)| event).collect()
     }
 
     /// The number of requests that remain if the last ones are dropped until `needed` is below `available`.
@@ -216,7 +216,7 @@ impl<R: Rules> Facts<'_, R> {
     fn may_join(&self, event: &EventKey) -> bool {
         self.events.waiting.contains(event)
             && self.has_quorum_in_reach(event, ProposalKind::Pay)
-            && self.check_payment(event, &[]).is_ok()
+            && self.check_payment(event, &Beside::NOTHING).is_ok()
     }
 
     /// When this signer next has to look at its batches. None if it is not its turn to propose.

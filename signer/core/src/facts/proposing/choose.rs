@@ -13,10 +13,8 @@ impl<R: Rules> Facts<'_, R> {
     /// is signed but pays too low a fee, the result is its fee bump (RBF).
     pub(crate) fn choose(&self, event: &EventKey) -> Result<Proposal, DraftError> {
         let kind = if self.needs_void(event) { ProposalKind::Void } else { ProposalKind::Pay };
-        match self.fee_bump_for(event, kind) {
-            Some(raised) => Ok(raised),
-            None => self.choose_for(event, kind),
-        }
+        let displacing = || (kind == ProposalKind::Pay).then(|| self.displacing_payment(event)).flatten();
+        self.fee_bump_for(event, kind).or_else(displacing).map_or_else(|| self.choose_for(event, kind), Ok)
     }
 
     /// Tries these in order:
@@ -51,7 +49,7 @@ impl<R: Rules> Facts<'_, R> {
     }
 
     /// The most approved proposal that passes this signer's checks and that at least `free` members may approve.
-    fn standing_proposal(
+    pub(super) fn standing_proposal(
         &self,
         event: &EventKey,
         kind: ProposalKind,
@@ -181,7 +179,11 @@ impl<R: Rules> Facts<'_, R> {
     }
 
     /// The bodies of live approved proposals that name the request and for which `binds` returns true.
-    fn live_approvals_of(&self, event: &EventKey, binds: impl Fn(&Tracked) -> bool) -> Vec<&Proposal> {
+    pub(super) fn live_approvals_of(
+        &self,
+        event: &EventKey,
+        binds: impl Fn(&Tracked) -> bool,
+    ) -> Vec<&Proposal> {
         self.approved_for(event).filter(binds).filter_map(|tracked| tracked.body()).collect()
     }
 }

@@ -4,6 +4,7 @@ pub(crate) mod batches;
 pub(crate) mod blocked;
 pub(crate) mod choose;
 pub(crate) mod consolidation;
+pub(crate) mod displacing;
 pub(crate) mod drafts;
 pub(crate) mod exits;
 pub(crate) mod internal;

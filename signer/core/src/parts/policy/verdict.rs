@@ -7,12 +7,12 @@ use crate::prelude::*;
 
 impl Policy {
     /// Whether the policy allows, holds or denies an event, apart from its deadline. Any denial outranks a hold. The
-    /// event's own entry in `volumes` does not count against it. `beside` are the other events of the same transaction.
+    /// event's own entry in `volumes` does not count against it.
     pub(crate) fn verdict(
         &self,
         event: &VerifiedEvent,
         volumes: &Volumes,
-        beside: &[(EventKey, VolumeEntry)],
+        beside: &Beside,
         now: UnixSeconds,
     ) -> Verdict {
         let denial = self.source(event).or_else(|| self.amount(event)).or_else(|| self.destination(event));
@@ -70,13 +70,7 @@ impl Policy {
             .then(|| Denial::new(DenialCode::DestinationNotAllowed, "destinations.allow", shown(), list()))
     }
 
-    fn volume(
-        &self,
-        event: &VerifiedEvent,
-        volumes: &Volumes,
-        beside: &[(EventKey, VolumeEntry)],
-        now: UnixSeconds,
-    ) -> Verdict {
+    fn volume(&self, event: &VerifiedEvent, volumes: &Volumes, beside: &Beside, now: UnixSeconds) -> Verdict {
         let mut hold = None;
         for (_, rule) in self.volumes_for(event) {
             let used = volumes.used(rule, event, beside, now);

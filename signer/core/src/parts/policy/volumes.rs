@@ -163,12 +163,12 @@ impl Volumes {
         }
     }
 
-    /// How much of a spending limit other events use now, if the events in `beside` share the transaction.
+    /// How much of a spending limit other events use now.
     pub(crate) fn used(
         &self,
         rule: &Volume,
         event: &VerifiedEvent,
-        beside: &[(EventKey, VolumeEntry)],
+        beside: &Beside,
         now: UnixSeconds,
     ) -> Sompi {
         let key = &event.payment.event;
@@ -179,10 +179,13 @@ impl Volumes {
         let all: u128 =
             self.counted(&rule.scope, &event.payment.recipient).map(|sums| sums.since(start)).sum();
         let own = self.get(key).filter(counts).map_or(0, |entry| u128::from(entry.amount.0));
-        let more = beside.iter().filter(|(other, _)| other != key && !self.parts.contains_key(other));
+        let displaced = beside.displaced.iter().filter_map(|other| self.reserved(other));
+        let displaced: u128 = displaced.filter(counts).map(|entry| u128::from(entry.amount.0)).sum();
+        let more =
+            beside.payments.iter().filter(|(other, _)| other != key && !self.parts.contains_key(other));
         let more = more.map(|(_, entry)| entry).filter(|entry| counts(entry));
         let more: u128 = more.map(|entry| u128::from(entry.amount.0)).sum();
-        Sompi(u64::try_from(all - own + more).unwrap_or(u64::MAX))
+        Sompi(u64::try_from(all - own - displaced + more).unwrap_or(u64::MAX))
     }
 
     /// The sums that a spending limit of this scope counts for a payment to this recipient.
@@ -312,14 +315,14 @@ mod tests {
             for window in [VolumeWindow::Rolling { seconds }, VolumeWindow::UtcDay] {
                 for scope in [VolumeScope::Group, VolumeScope::Source(event.source.clone()), VolumeScope::Destination] {
                     let rule = Volume { window, limit: Sompi(1), scope };
-                    let used = volumes.used(&rule, &event, &[], now);
+                    let used = volumes.used(&rule, &event, &Beside::NOTHING, now);
                     prop_assert_eq!(used.0, one_by_one(&volumes, &rule, &event, now));
                 }
             }
             let other = event_of(99, 1);
             let rules = [VolumeScope::Group, VolumeScope::Source(other.source.clone()), VolumeScope::Destination]
                 .map(|scope| Volume { window: VolumeWindow::Rolling { seconds }, limit: Sompi(1), scope });
-            let used = |volumes: &Volumes| rules.clone().map(|rule| volumes.used(&rule, &other, &[], now));
+            let used = |volumes: &Volumes| rules.clone().map(|rule| volumes.used(&rule, &other, &Beside::NOTHING, now));
             let before = used(&volumes);
             let mut ended = volumes.clone();
             ended.events().iter().for_each(|event| ended.end(event));

@@ -19,7 +19,7 @@ fn event(id: u64, amount: u64) -> VerifiedEvent {
 }
 
 fn verdict(policy: &Policy, event: &VerifiedEvent, volumes: &Volumes) -> Verdict {
-    policy.verdict(event, volumes, &[], NOW)
+    policy.verdict(event, volumes, &Beside::NOTHING, NOW)
 }
 
 fn code(verdict: Verdict) -> Option<DenialCode> {
@@ -121,7 +121,7 @@ fn a_spent_payment_leaves_a_rolling_window_and_a_reserved_one_does_not() {
     let policy = Policy { volumes: vec![rule], ..policy() };
     let spent = paid([(event(1, 900), VolumeState::Spent { at: NOW })]);
     let at = |seconds: u64, volumes: &Volumes| {
-        policy.verdict(&event(2, 500), volumes, &[], UnixSeconds(NOW.0 + seconds))
+        policy.verdict(&event(2, 500), volumes, &Beside::NOTHING, UnixSeconds(NOW.0 + seconds))
     };
     assert!(matches!(at(59, &spent), Verdict::Hold { .. }));
     assert_eq!(at(60, &spent), Verdict::Allow);
@@ -224,7 +224,7 @@ proptest! {
         for (id, (amount, wait, spend)) in amounts.into_iter().enumerate() {
             now.0 += wait;
             let event = event(id as u64, amount);
-            if policy.verdict(&event, &volumes, &[], now) == Verdict::Allow {
+            if policy.verdict(&event, &volumes, &Beside::NOTHING, now) == Verdict::Allow {
                 volumes.insert(event.payment.event, VolumeEntry::of(&event, VolumeState::Reserved), 0);
                 reserved.push(event.payment.event);
             }
@@ -234,7 +234,7 @@ proptest! {
             }
             let nobody = self::event(u64::MAX, 0);
             for rule in &policy.volumes {
-                prop_assert!(volumes.used(rule, &nobody, &[], now) <= rule.limit);
+                prop_assert!(volumes.used(rule, &nobody, &Beside::NOTHING, now) <= rule.limit);
             }
         }
     }
