@@ -9,6 +9,7 @@ pub mod deadline;
 pub mod exec;
 pub mod group_view;
 pub mod hosts;
+mod others;
 pub mod port_forward;
 pub mod round;
 pub mod signer;

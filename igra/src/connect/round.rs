@@ -1,25 +1,17 @@
 //! Asks several members at once, so that one that hangs delays a command only once, and only briefly.
 
-use std::{future::pending, time::Duration};
-
 use anyhow::Result;
 use futures::future::join_all;
 use igra_api::Refusal;
 use tokio::sync::watch;
 
-use crate::connect::Signer;
-
-/// How long a request may still take once enough other members have responded. Its member then counts as silent.
-pub(super) const GRACE: Duration = Duration::from_secs(2);
+use crate::connect::{Signer, others::Others};
 
 /// One question to several members.
 pub struct Round {
     /// The number of responses that are missing before nobody waits for long.
     missing: watch::Sender<usize>,
 }
-
-/// What a member's calls see of the round that they belong to.
-pub(super) struct Others(watch::Receiver<usize>);
 
 /// Reads from each member. One response is enough to give up on a member that hangs.
 pub async fn ask_each<T>(
@@ -61,18 +53,5 @@ impl Round {
             self.missing.send_modify(|missing| *missing = missing.saturating_sub(1));
         }
         answer
-    }
-}
-
-impl Others {
-    /// False if the round was abandoned.
-    pub(super) fn are_asked(&self) -> bool {
-        self.0.has_changed().is_ok()
-    }
-
-    pub(super) async fn until_enough(&mut self) {
-        if self.0.wait_for(|missing| *missing == 0).await.is_err() {
-            pending().await
-        }
     }
 }

@@ -25,8 +25,8 @@ use tokio::{
 use crate::{
     cluster::Cluster,
     connect::{
+        others::{GRACE, Others},
         port_forward::PortForward,
-        round::{GRACE, Others},
     },
     terminal::Progress,
 };

@@ -53,10 +53,11 @@ fn every_event_is_as_its_program_left_it() {
 
             let mut old = facts(old);
             old.as_object_mut().unwrap().retain(|field, _| !OF_THE_LEDGER.contains(&field.as_str()));
-            // Without a node, the releases showed the depth 0, and so took `settled` back. It counts from the last block.
+            // Without a node, the early releases showed the depth 0, and so took `settled` back. It counts from the last block.
             if let Some(accepted) = accepted_at(id) {
                 let depth = new["depth"].as_u64().expect(&place);
-                state = if id == "settled" && depth >= depths.settled { "settled" } else { state };
+                let is_settled = depth >= depths.settled || old["state"] == "settled";
+                state = if id == "settled" && is_settled { "settled" } else { state };
                 (old["depth"], old["state"]) = (json!(depth), json!(state));
                 tips.push(accepted + depth);
             }

@@ -29,6 +29,8 @@ pub struct Listener {
     pub me: MemberIndex,
     coordinator: Coordinator,
     pub now: Now,
+    /// The epoch of the last message that it sent.
+    pub epoch: u64,
     rows: BTreeMap<(Family, Vec<u8>), Vec<u8>>,
     /// Effects that wait for their answer.
     waiting: Vec<Effect>,
@@ -50,6 +52,7 @@ impl Listener {
             me,
             coordinator,
             now,
+            epoch: 0,
             rows: BTreeMap::new(),
             waiting: Vec::new(),
             events: BTreeSet::new(),
@@ -211,7 +214,10 @@ impl Listener {
 
     fn look(&mut self, effect: &Effect) {
         match effect {
-            Effect::Send { kind, body, .. } => self.look_at_sent(*kind, body),
+            Effect::Send { kind, body, epoch, .. } => {
+                self.epoch = *epoch;
+                self.look_at_sent(*kind, body)
+            }
             Effect::Sign { proposal } => drop(self.bodies.insert(proposal.id(), proposal.clone())),
             Effect::Note(Note::Dead { proposal, .. }) => drop(self.dead.insert(*proposal)),
             Effect::Submit { transaction, .. } => {

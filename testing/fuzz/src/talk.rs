@@ -4,7 +4,7 @@
 use igra_core::{
     AcceptedBlock, AcceptedTransaction, BlockId, ChainUpdate, Input, WalletUpdate,
     messages::{
-        self, Approve, Body, Certificate, Digest, Ended, FinalClaim, Header, Hello, Hint, Message,
+        self, Approve, Body, Certificate, Digest, Ended, FinalClaim, Header, Heard, Hello, Hint, Message,
         MessageKind, PartialMessage, Propose, Refuse, Standing, Status,
     },
 };
@@ -329,7 +329,10 @@ impl Talk<'_> {
             policy: policy().digest(),
             software: "talk".to_owned(),
             tag: None,
-            standing: Standing::default(),
+            standing: Standing {
+                heard: vec![Heard { epoch: self.listener.epoch, sequence: 0 }; MEMBERS.into()],
+                answer: true,
+            },
         };
         self.say(from, &Message::Hello(hello));
     }

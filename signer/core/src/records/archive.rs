@@ -207,7 +207,8 @@ mod tests {
     use super::*;
 
     fn row(key: u8, value: Option<u64>) -> Row {
-        let value = value.map(|value| [vec![1], value.to_le_bytes().to_vec()].concat());
+        let value =
+            value.map(|value| [vec![super::super::row::VERSION], value.to_le_bytes().to_vec()].concat());
         Row { family: Family::Meta, key: vec![key], value, promise: true }
     }
 

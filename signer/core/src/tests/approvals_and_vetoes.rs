@@ -324,14 +324,14 @@ fn two_vetoes_of_a_closed_event_do_not_replace_each_other() {
 }
 
 #[test]
-fn a_veto_or_freeze_holds_while_the_newest_policy_names_its_guardian_also_after_a_restart() {
+fn a_veto_or_freeze_needs_a_guardian_and_outlasts_the_guardians_removal_and_a_restart() {
     let (mut signer, event) = knowing(Q2, guarded(), 2);
     assert_eq!(signer.take(Input::Ruling(stop(&signer, "cy", None))).ignored(), Some(Ignored::UnknownPerson));
     signer.take(Input::Ruling(stop(&signer, "anna", None)));
 
-    for (guardians, expected) in [(["bo"], None), (["anna"], Some(DenialCode::Frozen))] {
-        restart(&mut signer, edited(|rules| rules.guardians = names(&guardians)));
-        assert_eq!(code(&signer, &event), expected);
+    for guardians in [&["bo"][..], &[], &["anna"]] {
+        restart(&mut signer, edited(|rules| rules.guardians = names(guardians)));
+        assert_eq!(code(&signer, &event), Some(DenialCode::Frozen));
     }
 }
 

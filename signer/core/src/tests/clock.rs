@@ -9,7 +9,8 @@ const HOUR: u64 = 3_600;
 
 #[test]
 fn invariant_23_a_wait_ends_by_the_time_of_the_chain_however_the_clock_steps() {
-    for hours in [13, 25, 24 * 365] {
+    // After a year, the deadline has passed by the clock.
+    for (hours, afterwards) in [(13, None), (25, None), (24 * 365, Some(DenialCode::ClocksDisagree))] {
         let mut signer = with_wait();
         show_time(&mut signer, 0);
         signer.take(Input::Event(event(1)));
@@ -19,7 +20,7 @@ fn invariant_23_a_wait_ends_by_the_time_of_the_chain_however_the_clock_steps() {
         assert_eq!(code(&signer), Some(DenialCode::Wait), "{hours}");
 
         signer.after(12 * HOUR * 1_000);
-        assert_eq!(code(&signer), None, "{hours}");
+        assert_eq!(code(&signer), afterwards, "{hours}");
     }
 }
 

@@ -11,6 +11,7 @@ use crate::RefusalCode;
 
 const WINDOW: u64 = 5 * MINUTE;
 
+/// The simulator's seed 253596536164 found the first split.
 #[test]
 fn one_of_two_requests_that_split_the_group_is_paid_at_once_and_the_other_when_the_limit_is_free() {
     let splits: [(u8, &[u8], &[u8]); 4] =

@@ -126,39 +126,11 @@ fn a_proposal_is_recorded_as_dead_only_if_a_member_approved_it() {
     assert_eq!(dead(&step), 1);
 }
 
-/// The row of an accepted transaction as version 1 wrote it: block, DAA score, one coin spent, one event paid, final.
-fn row_of_version_1(event: EventKey) -> (Family, Vec<u8>, Vec<u8>) {
-    let mut value = vec![1];
-    value.extend([4; 32]);
-    value.extend(200u64.to_le_bytes());
-    value.extend(1u32.to_le_bytes());
-    value.extend([10; 32]);
-    value.extend(0u32.to_le_bytes());
-    value.extend([1, 0]);
-    value.extend(1u32.to_le_bytes());
-    value.extend(event.as_bytes());
-    value.push(1);
-    (Family::Chain, [&b"t"[..], &[9; 32]].concat(), value)
-}
-
 #[test]
-fn an_accepted_transaction_of_version_1_reads_and_still_makes_rivals_dead() {
-    let (mut signer, event) = approver(Q2);
-    let (family, key_1, value) = row_of_version_1(EventKey::from_bytes([5; 32]));
-    signer.rows.insert((family, key_1), value);
-    signer.restart();
-    let by = igra_tx::TransactionId::from_bytes([9; 32]);
-    let spent = Outpoint { transaction: igra_tx::TransactionId::from_bytes([10; 32]), index: 0 };
-    assert_eq!(signer.coordinator.archive.final_spender(&spent), Some(by));
-    let proposal = proposal_from(&signer, &event, 10);
-    signer.hear(0, &propose(0, &proposal));
-    assert_eq!(signer.coordinator.facts().own_approvals(&key(&event)).count(), 0);
-}
+fn a_row_of_a_newer_version_or_from_before_the_first_release_keeps_the_signer_from_starting() {
+    let (signer, _) = approver(Q2);
+    let (key, value) = signer.rows.iter().find(|((family, _), _)| *family == Family::Meta).unwrap();
+    let opens = |version| Records::read([(key.0, key.1.clone(), [&[version], &value[1..]].concat())]).is_ok();
 
-#[test]
-fn a_row_of_a_newer_version_keeps_the_signer_from_starting() {
-    let (family, key, mut value) = row_of_version_1(EventKey::from_bytes([5; 32]));
-    assert!(Records::read([(family, key.clone(), value.clone())]).is_ok());
-    value[0] = VERSION + 1;
-    assert!(Records::read([(family, key, value)]).is_err());
+    assert_eq!([3, 4, VERSION, VERSION + 1].map(opens), [false, true, true, false]);
 }

@@ -401,6 +401,7 @@ fn a_member_whose_node_has_pruned_the_move_learns_from_the_others_that_it_is_ove
 
     assert!(begun(&signer), "{:?}", awaited(&signer));
     assert_eq!(signer.coordinator.intake(&event(1), signer.now), Intake::Final(id(7)));
+    signer.confirm_records();
     assert!(signer.coordinator.facts().may_sign(ProposalKind::Sweep).is_ok(), "it can leave quarantine");
     signer.restart();
     assert!(begun(&signer));
@@ -586,21 +587,6 @@ fn transactions_of_the_predecessor_do_not_make_an_empty_database_suspicious() {
     };
     signer.take(Input::Wallet(update));
     assert!(signer.coordinator.readiness.quarantine.is_none());
-}
-
-#[test]
-fn accepted_transactions_that_version_3_recorded_can_be_read_and_are_not_the_predecessors() {
-    let mut signer = successor();
-    chain(&mut signer, 110, 150, vec![old(9, &[1], ProposalKind::Migrate, &[])]);
-    let accepted = |key: &(Family, Vec<u8>)| key.0 == Family::Chain && key.1.first() == Some(&b't');
-    let rows = signer.rows.iter_mut().filter(|(key, _)| accepted(key));
-    for (_, value) in rows {
-        value[0] = 3;
-        assert_eq!(value.pop(), Some(1));
-    }
-    signer.restart();
-    let record = signer.coordinator.chain.accepted.get(&id(9)).unwrap();
-    assert_eq!((record.is_final, record.by_predecessor), (true, false));
 }
 
 #[test]

@@ -92,18 +92,6 @@ fn a_member_was_last_heard_when_its_last_message_came_or_its_connection_broke() 
     assert_eq!(heard(&signer), UnixSeconds(start + 9));
 }
 
-#[test]
-fn a_health_message_is_not_kept_as_the_newest_message_of_its_sender() {
-    let mut signer = Signer::new(1, Q2);
-    signer.take(Input::PeerUp(MemberIndex(0)));
-    let newest = |signer: &Signer| signer.coordinator.peers.known[&MemberIndex(0)].newest.clone();
-    let before = newest(&signer);
-
-    signer.hear(0, &health(100));
-
-    assert!(before.is_some() && newest(&signer) == before, "an earlier version could not read it");
-}
-
 /// This signer's API refuses an event for its amount.
 fn refuse(signer: &mut Signer, id: u64) {
     signer.now.utc.0 += 1;

@@ -97,6 +97,7 @@ fn begun(kind: ProposalKind) -> (Signer, Proposal) {
     } else {
         signer.restart_alone(StoreWarnings { backup: true, other_volume: false });
         signer.greeted();
+        signer.confirm_records();
     }
     signer.take(Input::MemoryShort(true));
     let mut proposed = show_large_wallet(&mut signer);

@@ -107,6 +107,7 @@ fn invariant_14_in_quarantine_nothing_is_promised_but_sweeps() {
     signer.take(Input::Cancel { event: key(&event(1)), by: "an administrator".to_owned() });
     signer.hear_unsigned(1, &approve(&signer, 1, 9, &proposal_from(&signer, &event(2), 10)));
     signer.take(signer.clears_halt(""));
+    signer.confirm_records();
     asks_for(&mut signer, 2, Some(tag(1)));
     let pay = drafted(&signer, &many, Purpose::Pay(&[event(1).payment]), &[]);
     let others = [
@@ -436,6 +437,7 @@ fn a_sweep_waits_a_round_of_views_for_payments_that_hold_its_coins_and_then_take
     let (mut signer, _, _) = approved(Q2);
     signer.restart_alone(StoreWarnings { backup: true, other_volume: false });
     signer.greeted();
+    signer.confirm_records();
     signer.take(Input::Chain(tip_at(100)));
     signer.take(Input::Drawn([7; 32]));
     let held = coins(&signer)[..1].to_vec();

@@ -32,7 +32,7 @@ impl<R: Rules> Facts<'_, R> {
             .or_else(|| self.draft_payments(&[*event], &self.coins_of_others(&rivals), &must_share).ok())
     }
 
-    fn is_held_by_limit(&self, event: &EventKey) -> bool {
+    pub(crate) fn is_held_by_limit(&self, event: &EventKey) -> bool {
         let verdict = self.events.sessions.get(event).and_then(|session| session.verdict.as_ref());
         matches!(verdict, Some(Verdict::Hold { denial, .. }) if denial.code == DenialCode::VolumeExceeded)
     }

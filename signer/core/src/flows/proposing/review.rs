@@ -50,8 +50,12 @@ impl<R: Rules> Coordinator<R> {
             self.turns.set_unproposed(event, since.filter(|_| fresh));
             match proposed {
                 _ if self.turns.to_recheck.is_checked(&event) => {}
-                // This signer may agree to a void that it would not propose itself.
-                Some(id) if wanted || self.facts().void_reason(&event).is_some() => {
+                // This signer may agree to a void, or to a displacing payment, that it would not propose itself.
+                Some(id)
+                    if wanted
+                        || self.facts().void_reason(&event).is_some()
+                        || self.facts().is_held_by_limit(&event) =>
+                {
                     // One proposal may pay many of these requests.
                     if !proposed_ids.contains(&id) {
                         proposed_ids.push(id);
