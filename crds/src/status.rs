@@ -137,7 +137,7 @@ pub struct MemberStatus {
     /// approves no payments until the quarantine ends.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub quarantined: Option<bool>,
-    /// Whether the member is halted. A halted member approves and signs nothing until an administrator resumes it.
+    /// Whether the member is halted. A halted member signs no payment until an administrator resumes it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub halted: Option<bool>,
     /// The age of the latest block that the member's Kaspa node has reported, in whole minutes. Omitted on simnet and

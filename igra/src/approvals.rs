@@ -68,7 +68,7 @@ impl Contact {
 
     /// Sends an approval, veto or freeze to each member, and returns the members that have it. They forward it.
     async fn send(&mut self, ruling: &Ruling, progress: &Progress) -> Result<Vec<String>> {
-        let round = Round::needing_majority_of(self.signers.len());
+        let round = Round::needing_all_but_one_of(self.signers.len());
         let sent =
             round.ask_each(&mut self.signers, async |signer| signer.call(routes::RULE, ruling).await).await;
         let (mut taken, mut refusals) = (Vec::new(), Vec::new());

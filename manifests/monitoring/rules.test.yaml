@@ -324,7 +324,7 @@ tests:
       exp_annotations:
         summary: Signer alpha of group desk is halted
         description: >-
-          The signer alpha of treasury/desk was halted by an administrator or by a failed safety check. It signs nothing
+          The signer alpha of treasury/desk was halted by an administrator or by a failed safety check. It signs no payment
           until an administrator resumes it.
         runbook: docs/runbook.md#a-signer-is-halted
 

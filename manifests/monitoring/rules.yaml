@@ -271,7 +271,7 @@ groups:
       summary: Signer {{ $labels.member }} of group {{ $labels.group }} is halted
       description: >-
         The signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} was halted by an administrator or
-        by a failed safety check. It signs nothing until an administrator resumes it.
+        by a failed safety check. It signs no payment until an administrator resumes it.
       runbook: docs/runbook.md#a-signer-is-halted
 
   - alert: IgraQuarantineTooLong

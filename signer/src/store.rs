@@ -91,7 +91,7 @@ impl Store {
     }
 
     /// Whether the database has lost synced writes, or cannot prove that it has not. This stays true across restarts
-    /// until [`Store::forget_signs`].
+    /// until [`Store::clear_warnings`].
     pub fn is_behind(&self) -> bool {
         self.is_behind
     }
@@ -103,7 +103,7 @@ impl Store {
 
     /// Clears the warnings once their quarantine is on disk, so that each warning at a later start is a new loss. The
     /// database no longer counts as a backup or as behind, and belongs to this data volume and these files.
-    pub fn forget_signs(&self) -> Result<(), StoreError> {
+    pub fn clear_warnings(&self) -> Result<(), StoreError> {
         identity::save(&self.db, &self.identity)?;
         origin::claim(&self.db, &self.dir)?;
         for marker in [BACKUP_MARKER, BEHIND_MARKER].map(|name| self.dir.join(name)) {

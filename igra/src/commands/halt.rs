@@ -22,7 +22,7 @@ pub const EXAMPLES: &str = "Examples:
   igra halt --reason \"the desk's laptop was stolen\"
   igra halt --reason stolen --url https://treasury.example.org --access anna
 
-A halted member signs nothing, even after a restart, until `igra resume` clears the halt. Payments that were signed
+A halted member signs no payment, even after a restart, until `igra resume` clears the halt. Payments that were signed
 earlier may still go through. With --namespace and no group name, the command halts every group in that namespace.
 
 The command fails unless all members in this cluster, and a quorum of the whole group, are halted. With --url, it must

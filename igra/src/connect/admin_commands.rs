@@ -23,14 +23,14 @@ pub async fn send<K: Borrow<ApproverKey>>(
     group: GroupId,
     key: impl FnOnce() -> Result<Option<K>>,
 ) -> Result<Vec<Result<()>>> {
-    let round = Round::needing_majority_of(commands.len());
+    let round = Round::needing_all_but_one_of(commands.len());
     let first = commands
         .iter_mut()
         .map(|(signer, command)| round.ask(signer, async |it| with_token(it, command).await));
     let by_token = join_all(first).await;
     let lacks_right = |error: &anyhow::Error| is_refusal(error, ErrorCode::Forbidden);
     let key = if by_token.iter().any(|it| it.as_ref().is_err_and(lacks_right)) { key()? } else { None };
-    let round = Round::needing_majority_of(commands.len());
+    let round = Round::needing_all_but_one_of(commands.len());
     let retry = async |((signer, command), by_token): ((&mut Signer, Command), Result<()>)| {
         let response = round.ask(signer, async |signer| match (by_token, &key) {
             (Err(refusal), Some(key)) if lacks_right(&refusal) => {

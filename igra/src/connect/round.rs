@@ -9,7 +9,7 @@ use crate::connect::{Signer, others::Others};
 
 /// One question to several members.
 pub struct Round {
-    /// The number of responses that are missing before nobody waits for long.
+    /// How many more responses the round needs. After these, the other members get only a short grace period.
     missing: watch::Sender<usize>,
 }
 
@@ -26,7 +26,11 @@ impl Round {
         Self { missing: watch::Sender::new(responses) }
     }
 
-    /// For a command, which must not skip a slow member while too few others have it.
+    /// For a command, which may need a larger quorum than a majority.
+    pub fn needing_all_but_one_of(members: usize) -> Self {
+        Self::needing(members.saturating_sub(1).max(members / 2 + 1))
+    }
+
     pub fn needing_majority_of(members: usize) -> Self {
         Self::needing(members / 2 + 1)
     }

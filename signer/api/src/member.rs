@@ -45,7 +45,7 @@ pub struct MemberState {
     pub history: Option<Open<HistoryView>>,
 }
 
-/// Why a signer is halted, and so approves and signs nothing. A halt persists across restarts until it is cleared.
+/// Why a signer is halted, and so signs no payment. A halt persists across restarts until it is cleared.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[non_exhaustive]
 pub struct Halt {

@@ -79,7 +79,7 @@ routes! {
     CHALLENGE: POST "/v1/commands/challenge", Everybody, AdminCommand, () => Challenge;
     /// Runs a signed command, which cancels a payment request or clears a halt
     COMMAND: POST "/v1/commands", Everybody, AdminCommand, SignedCommand => CommandReceipt;
-    /// Halts this member, so that it approves and signs nothing
+    /// Halts this member, so that it signs no payment
     HALT: POST "/v1/halt", With(Halt), Halt, AdminRequest => HaltAnswer;
     /// Clears a halt, so that this member resumes
     CLEAR_HALT: POST "/v1/halt/clear", With(Admin), AdminCommand, ClearHalt => GroupAnswer;

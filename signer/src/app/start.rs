@@ -323,7 +323,7 @@ async fn first_turn(
         let _ = signer.input(input, &mut turn);
     }
     signer.finish(turn).await?;
-    signer.store.forget_signs()?;
+    signer.store.clear_warnings()?;
     let view = signer.coordinator.view();
     signer.show_health(&view);
     Ok(())

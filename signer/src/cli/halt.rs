@@ -24,7 +24,7 @@ pub const EXAMPLES: &str = "Examples:
   igra-signer halt status
   igra-signer halt clear --reason \"anna: the desk has a new key\"
 
-A halted member approves and signs nothing, even after a restart, until its administrator clears the halt. Payments
+A halted member signs no payment, even after a restart, until its administrator clears the halt. Payments
 that were signed before the halt may still go through. `clear` clears only the halt reasons that it prints, and
 fails if another reason is added while it runs.
 

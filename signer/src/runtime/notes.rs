@@ -191,7 +191,7 @@ pub(crate) fn log_briefly(
             tracing::error!(
                 cause = halt.cause.as_str(),
                 text = halt.text,
-                "the signer is halted: it approves and signs nothing"
+                "the signer is halted: it signs no payment"
             );
         }
         Note::Intervened(done) => {

@@ -144,7 +144,7 @@ fn another_volume_is_a_warning_at_every_start_until_it_is_cleared() {
             let signs = Store::open(folder.path(), &other).unwrap().warnings();
             assert_eq!(signs, StoreWarnings { backup: false, other_volume: true });
         }
-        Store::open(folder.path(), &other).unwrap().forget_signs().unwrap();
+        Store::open(folder.path(), &other).unwrap().clear_warnings().unwrap();
         assert_eq!(Store::open(folder.path(), &other).unwrap().warnings(), StoreWarnings::default());
     }
 }
@@ -162,7 +162,7 @@ fn a_copy_of_the_files_is_a_warning_until_it_is_cleared_and_a_renamed_directory_
     std::fs::rename(&original, &renamed).unwrap();
 
     assert_eq!([&renamed, &copy, &copy].map(|dir| is_copy(dir)), [false, true, true]);
-    Store::open(&copy, &identity()).unwrap().forget_signs().unwrap();
+    Store::open(&copy, &identity()).unwrap().clear_warnings().unwrap();
     assert!(!is_copy(&copy));
 }
 
@@ -174,7 +174,7 @@ fn a_marked_backup_is_a_warning_until_it_is_cleared() {
         assert!(Store::open(folder.path(), &identity()).unwrap().warnings().backup);
     }
 
-    Store::open(folder.path(), &identity()).unwrap().forget_signs().unwrap();
+    Store::open(folder.path(), &identity()).unwrap().clear_warnings().unwrap();
 
     assert_eq!(Store::open(folder.path(), &identity()).unwrap().warnings(), StoreWarnings::default());
 }

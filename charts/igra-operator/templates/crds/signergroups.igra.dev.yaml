@@ -2709,7 +2709,7 @@ spec:
                         host `NODE` stands for the address of any Kubernetes node in this cluster.
                       type: string
                     halted:
-                      description: Whether the member is halted. A halted member approves and signs nothing until an administrator resumes it.
+                      description: Whether the member is halted. A halted member signs no payment until an administrator resumes it.
                       type: boolean
                     message:
                       description: Why the member is not ready, or a warning about the member.

@@ -25,6 +25,9 @@ use crate::{
 
 const RESTORING: SuspensionAnnotation = SuspensionAnnotation("igra.dev/restoring");
 
+/// A signer of 0.4 that starts from such a copy could not tell that it was restored a second time.
+const REFUSE_RESTORED: &str = "if [ -e /var/lib/igra/store/BACKUP ]; then
+    echo 'it is a restored copy itself: save it after its quarantine' >&2; exit 1; fi";
 const PACK_STOPPED: &str = "tar --create --directory /var/lib/igra store";
 const PACK_RUNNING: &str = "find /var/lib/igra -maxdepth 1 -name 'saving.*' -mtime +0 -exec rm -rf {} +
     copy=$(mktemp -d /var/lib/igra/saving.XXXXXX); trap 'rm -rf $copy' EXIT
@@ -139,7 +142,7 @@ impl<'a> DatabaseMember<'a> {
         let name = self.name;
         let mut pack = async |pod: PodExec, script: &str| {
             self.progress.doing(format!("copying the database of {name}"));
-            pod.shell(script, None, &mut download).await
+            pod.shell(&format!("{REFUSE_RESTORED}\n{script}"), None, &mut download).await
         };
         let packed = if self.is_suspended {
             self.volume().mounted(self.pod(), async |pod| pack(pod, PACK_STOPPED).await).await

@@ -23,9 +23,9 @@ impl<R: Rules> Facts<'_, R> {
     }
 
     /// The mark that this member asks for. One that may be a second copy asks for none, or the original would find a
-    /// mark that it does not know.
+    /// mark that it does not know. Nor does one that has not read the chain, which may have that number already.
     pub(crate) fn own_mark(&self) -> Option<Tag> {
-        let asks = self.has_unmarked_stop() && self.may_sign_mark().is_ok();
+        let asks = self.has_unmarked_stop() && self.chain.is_read() && self.may_sign_mark().is_ok();
         self.marks.wishes.get(&self.setup.me).filter(|_| asks).map(|wish| wish.tag)
     }
 
@@ -62,6 +62,16 @@ impl<R: Rules> Facts<'_, R> {
                 InternalDraft::Nothing
             }
             drafted => drafted,
+        }
+    }
+
+    /// The draft, which carries the marks. If it must wait for `internalFees`, a mark that is due goes first.
+    pub(crate) fn or_mark(&self, drafted: InternalDraft) -> InternalDraft {
+        let must_wait =
+            matches!(&drafted, InternalDraft::Draft(Ok(it)) if self.check_internal_fee(it).is_err());
+        match must_wait.then(|| self.draft_mark()) {
+            Some(mark @ InternalDraft::Draft(Ok(_))) => mark,
+            Some(_) | None => drafted,
         }
     }
 

@@ -57,6 +57,20 @@ impl<'a, R: Rules> Facts<'a, R> {
         (!self.audit.has_unread_stops()).then_some(stops)
     }
 
+    /// The question for the next page of a peer's records of requests. A member asks once it knows
+    /// which requests have ended, because it keeps no record for any others. Its quarantine may have ended by then.
+    pub(crate) fn request_stops_question(&self, peer: MemberIndex) -> Option<AskStops> {
+        let knows_past = self.chain.is_read() && self.gaps.list.open().is_none();
+        let tag = self.readiness.own_tag().or(self.readiness.last_tag).filter(|_| knows_past)?;
+        self.peers.known.get(&peer)?.stops.of_requests.next_question(tag)
+    }
+
+    /// Whether a connected peer has not listed all its records of requests yet. Version 0.4 has none.
+    pub(crate) fn awaits_request_stops(&self) -> bool {
+        let can_list = |peer: &MemberIndex| self.peers.is_up(peer) && !self.peers.has_previous_release(peer);
+        self.peers.known.keys().any(|peer| self.request_stops_question(*peer).is_some() && can_list(peer))
+    }
+
     /// The name of the guardian behind a veto or freeze, unless the newest policy has lifted it. Nothing else ends it,
     /// not even the removal of that guardian.
     pub(crate) fn guardian_of(&self, stop: &RulingId) -> Option<&'a String> {

@@ -5,6 +5,10 @@ use crate::{coordinator::Coordinator, parts::marks::number_of, prelude::*};
 impl<R: Rules> Coordinator<R> {
     pub(crate) fn on_mark_key(&mut self, key: igra_group::Digest) {
         self.marks.set_key(key, &self.setup);
+        // Version 0.4 has not counted its stops.
+        if !self.marks.has_counted() && self.facts().has_unmarked_stop() {
+            self.marks.count_stop(&self.setup, &mut self.out);
+        }
         let marked = self.chain.accepted.iter().filter(|(_, record)| !tags_of(record).is_empty());
         for (transaction, record) in Vec::from_iter(marked.map(|(id, record)| (*id, record.clone()))) {
             self.look_for_marks(transaction, &record);

@@ -1,7 +1,7 @@
 //! Records who has cancelled or vetoed each request, and why. The record outlasts the request, so that nobody pays a
 //! stopped payment again under a new id without knowing of the stop.
 //!
-//! A member in quarantine gets these records from its peers. They forbid nothing, so one peer's word is enough.
+//! A member that has lost its database gets these records from its peers. They forbid nothing, so one peer's word is enough.
 
 use crate::{coordinator::Coordinator, parts::events::Stage, prelude::*};
 
@@ -19,6 +19,9 @@ impl<R: Rules> Coordinator<R> {
             stops.into_iter().flatten().for_each(|(event, stop)| self.add_stops(&event, vec![stop]));
             self.marks.count_stop(&self.setup, &mut self.out);
             self.ask_for_mark();
+        }
+        if self.facts().own_mark().is_some() {
+            self.marks.release();
         }
         self.audit.save_stops_read(&mut self.out);
     }
@@ -49,7 +52,7 @@ impl<R: Rules> Coordinator<R> {
         }
     }
 
-    /// The same for the stops that a peer or a history file reports, which displace none.
+    /// Adds the stops that a peer or a history file reports. They never replace a stop that is recorded already.
     pub(crate) fn add_reported_stops(&mut self, event: &EventKey, mut stops: Vec<Stop>) {
         let known = self.archive.request_stops(event).unwrap_or_default();
         stops.retain(|stop| stop.is_of_request() && !known.iter().any(|known| known.is_same(stop)));
@@ -62,16 +65,9 @@ impl<R: Rules> Coordinator<R> {
     }
 
     fn ask_peer_for_request_stops(&mut self, peer: MemberIndex) {
-        if let Some(question) = self.request_stops_question(peer) {
+        if let Some(question) = self.facts().request_stops_question(peer) {
             self.out.send(To::Member(peer), &Message::AskRequestStops(question));
         }
-    }
-
-    /// A member asks once it knows which requests have ended, because it keeps no record for any others.
-    fn request_stops_question(&self, peer: MemberIndex) -> Option<AskStops> {
-        let knows_past = self.chain.is_read() && self.gaps.list.open().is_none();
-        let tag = self.readiness.own_tag().filter(|_| knows_past)?;
-        self.peers.known.get(&peer)?.stops.of_requests.next_question(tag)
     }
 
     pub(crate) fn on_ask_request_stops(&mut self, from: MemberIndex, asked: AskStops) -> Result<(), Ignored> {
@@ -97,7 +93,7 @@ impl<R: Rules> Coordinator<R> {
         page: RequestStopsMessage,
     ) -> Result<(), Ignored> {
         let RequestStopsMessage { asked, requests } = page;
-        if self.request_stops_question(from) != Some(asked) {
+        if self.facts().request_stops_question(from) != Some(asked) {
             return Err(Ignored::NotAsked);
         }
         if requests.len() > PAGE {

@@ -70,7 +70,7 @@ impl<R: Rules> Coordinator<R> {
             }
         }
         if self.readiness.prohibitions != Prohibitions::Kept {
-            self.adopt_lone_stops();
+            self.adopt_lone_cancels();
             self.leave_quarantine_due();
         }
         Ok(())
@@ -95,15 +95,16 @@ impl<R: Rules> Coordinator<R> {
         true
     }
 
-    /// Adopts the stops that too few peers list, once all peers have listed theirs. No other peer can then confirm or
-    /// refute such a stop, and this member may have been among those that had it.
-    fn adopt_lone_stops(&mut self) {
+    /// Adopts the cancels that too few peers list, once all peers have listed theirs. No other peer can then confirm or
+    /// refute such a cancel, and this member may have been among those that had it. A veto or freeze is not adopted on
+    /// one peer's word, because an invented freeze would stop all payments.
+    fn adopt_lone_cancels(&mut self) {
         let mut peers = self.setup.group.indices().filter(|peer| *peer != self.setup.me);
         if !peers.all(|peer| self.facts().has_listed_stops(peer)) {
             return;
         }
         let listed = self.peers.known.values().flat_map(|peer| peer.stops.unadopted());
-        for stop in Vec::from_iter(listed.cloned()) {
+        for stop in Vec::from_iter(listed.filter(|stop| matches!(stop, NamedStop::Cancel { .. })).cloned()) {
             if self.facts().lacks_stop(&stop) {
                 self.adopt_stop(stop);
             }

@@ -17,6 +17,9 @@ const MAC_TAG: &str = "igra.dev 2026 mark of a stop v1";
 pub(crate) struct Marks {
     key: Option<Digest>,
     record: MarkRecord,
+    /// The highest number that this database can have put on the chain. A stop that comes after a rollback, but before the
+    /// chain is read, does not raise it.
+    released: u64,
     /// The mark of each member that may not be on the chain yet, including this member's.
     pub wishes: BTreeMap<MemberIndex, Wish>,
 }
@@ -34,7 +37,7 @@ pub(crate) struct Wish {
 
 impl Marks {
     pub(crate) fn restore(record: MarkRecord) -> Self {
-        Self { record, ..Self::default() }
+        Self { record, released: record.number, ..Self::default() }
     }
 
     pub(crate) fn set_key(&mut self, key: Digest, setup: &Setup<impl Rules>) {
@@ -45,6 +48,15 @@ impl Marks {
     /// Counts a new stop, which needs a new mark.
     pub(crate) fn count_stop(&mut self, setup: &Setup<impl Rules>, out: &mut Out) {
         self.set_number(self.record.number.saturating_add(1), setup, out);
+    }
+
+    pub(crate) fn has_counted(&self) -> bool {
+        self.record.number > 0
+    }
+
+    /// Notes that a transaction may now carry this member's mark.
+    pub(crate) fn release(&mut self) {
+        self.released = self.record.number;
     }
 
     /// Notes the mark that a member asks for.
@@ -69,9 +81,11 @@ impl Marks {
     ) -> bool {
         let own =
             tags.iter().filter_map(|tag| number_of(tag).filter(|it| self.tag(*it, setup) == Some(*tag)));
-        let unknown = own.max().filter(|number| *number > self.record.number);
+        let unknown = own.max().filter(|number| *number > self.released);
         if let Some(number) = unknown {
-            self.set_number(number, setup, out);
+            let since_rollback = self.record.number - self.released;
+            self.released = number;
+            self.set_number(number.saturating_add(since_rollback), setup, out);
         }
         for wish in self.wishes.values_mut().filter(|wish| tags.contains(&wish.tag)) {
             wish.carrier = Some(transaction);

@@ -58,7 +58,7 @@ pub struct GroupView {
     pub cancelled_keys: usize,
     /// The total number of requests that a final transaction has paid or voided.
     pub final_events: u64,
-    /// Whether this signer is halted, so that it approves and signs nothing.
+    /// Whether this signer is halted, so that it signs no payment.
     pub stopped: bool,
     /// The cause of the halt.
     pub halt: Option<Halt>,

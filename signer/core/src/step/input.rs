@@ -137,7 +137,7 @@ pub enum Input {
         /// The administrator's reason, which is never deleted.
         reason: String,
     },
-    /// An administrator halts this signer: it approves and signs nothing until [`Input::ClearHalt`].
+    /// An administrator halts this signer: it signs no payment until [`Input::ClearHalt`].
     Halt {
         /// The administrator's reason, for whoever clears the halt.
         reason: String,

@@ -44,6 +44,39 @@ fn a_member_that_finds_a_later_mark_of_its_own_needs_a_confirmation() {
 }
 
 #[test]
+fn a_new_stop_before_the_chain_is_read_does_not_hide_the_mark_of_a_lost_one() {
+    let (mut trio, mut reverted) = (trio(), trio());
+    halt_all(&mut trio, "anna: a theft");
+    trio.run(5_000);
+    let member = &mut reverted.members[0];
+    member.restart_alone(crate::StoreWarnings::default());
+    member.take(Input::MarkKey(Digest([0; 32])));
+
+    member.take(Input::Forbid { event: key(&event(1)), by: "bo: a mistake".to_owned() });
+    member.accept(1, 200_000, 200_000, &[trio.of_kind(ProposalKind::Sweep)[0]]);
+
+    assert!(member.coordinator.view().quarantine.is_some_and(|it| it.needs_confirmation()));
+    assert!(member.coordinator.view().has_unmarked_stop, "the new stop needs a mark of its own");
+}
+
+#[test]
+fn a_consolidation_that_waits_for_its_fee_does_not_delay_a_mark() {
+    let mut policy = super::approvals_and_vetoes::guarded();
+    policy.internal.consolidate = Some(crate::Consolidate { coins: 8, max_sompi_per_gram: 100 });
+    policy.internal.fees.max = Sompi(KAS / 50);
+    let mut trio = Trio::new(&policy, &[5 * KAS; 100]);
+    let freeze = super::approvals_and_vetoes::stop(&trio.members[0], "anna", None);
+
+    for member in 0..3 {
+        trio.give(member, Input::MarkKey(Digest([member; 32])));
+        trio.give(member, Input::Ruling(freeze.clone()));
+    }
+    trio.run(30_000);
+
+    assert_eq!([ProposalKind::Consolidate, ProposalKind::Sweep].map(|kind| trio.of_kind(kind).len()), [0, 1]);
+}
+
+#[test]
 fn an_alarm_or_a_hold_allows_no_mark() {
     let (mut held, mut alarmed) = (trio(), trio());
 

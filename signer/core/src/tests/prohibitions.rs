@@ -3,7 +3,7 @@
 use igra_tx::ProposalKind;
 
 use super::{
-    kit::{ended_there, group},
+    kit::{TIMING, ended_there, group},
     sweeping::{coins, sweep_of},
     *,
 };
@@ -138,6 +138,30 @@ fn a_cancel_of_only_one_peer_is_adopted_once_all_peers_have_listed_theirs() {
 
     lists(&mut signer, 3, Vec::new());
     assert!(!waits(&signer) && signer.coordinator.events.cancels.contains_key(&key(&event(2))));
+}
+
+#[test]
+fn a_freeze_that_only_one_peer_names_and_no_guardian_has_signed_is_not_adopted() {
+    let mut signer = lost(4, 3);
+    signer.take(Input::Drawn([7; 32]));
+    let ruling = super::approvals_and_vetoes::stop(&signer, "cy", None);
+
+    lists(&mut signer, 1, vec![NamedStop::Guardian { ruling, by: "cy".to_owned() }]);
+    [2, 3].into_iter().for_each(|peer| lists(&mut signer, peer, Vec::new()));
+
+    assert!(waits(&signer) && !signer.coordinator.facts().has_stops());
+}
+
+#[test]
+fn a_member_still_asks_who_has_stopped_past_requests_after_its_quarantine_has_ended() {
+    let mut signer = lost(3, 2);
+    sweep(&mut signer);
+    signer.confirm_records();
+    assert!(may_pay(&signer));
+
+    signer.take(Input::PeerUp(MemberIndex(1)));
+
+    assert!(signer.after(TIMING.catch_up.0).sent_kinds().contains(&MessageKind::AskRequestStops));
 }
 
 #[test]

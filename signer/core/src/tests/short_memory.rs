@@ -97,10 +97,10 @@ fn begun(kind: ProposalKind) -> (Signer, Proposal) {
     } else {
         signer.restart_alone(StoreWarnings { backup: true, other_volume: false });
         signer.greeted();
-        signer.confirm_records();
     }
     signer.take(Input::MemoryShort(true));
     let mut proposed = show_large_wallet(&mut signer);
+    signer.confirm_records();
     proposed.extend(signer.take_and_sign(Input::Drawn([7; 32])).proposals());
     let [first] = proposed.try_into().unwrap();
     assert_eq!(first.kind, kind);

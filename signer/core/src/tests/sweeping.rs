@@ -437,11 +437,11 @@ fn a_sweep_waits_a_round_of_views_for_payments_that_hold_its_coins_and_then_take
     let (mut signer, _, _) = approved(Q2);
     signer.restart_alone(StoreWarnings { backup: true, other_volume: false });
     signer.greeted();
-    signer.confirm_records();
     signer.take(Input::Chain(tip_at(100)));
     signer.take(Input::Drawn([7; 32]));
     let held = coins(&signer)[..1].to_vec();
     signer.wallet(held);
+    signer.confirm_records();
     let mut proposed_in = Vec::new();
     for view in 0..8 {
         for other in [0, 2] {

@@ -13,7 +13,7 @@ use super::{
 /// Separates the reasons in a halt's text.
 pub(crate) const BETWEEN_REASONS: &str = "; ";
 
-/// Why a signer is halted, and so approves and signs nothing. The halt is stored on disk until it is cleared.
+/// Why a signer is halted, and so signs no payment. The halt is stored on disk until it is cleared.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 pub struct Halt {
     /// The kind of the first alarm, or `administrator` if there was no alarm.

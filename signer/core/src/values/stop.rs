@@ -14,7 +14,8 @@ pub const MAX_REQUEST_STOPS: usize = 16;
 /// Maximum length of the name, and of the reason, of a stop from a peer or from a history file.
 const MAX_TEXT_BYTES: usize = 600;
 
-/// The reasons with which `igra` asks for its holds. Those of the policy's kinds are followed by a hash.
+/// The reasons with which `igra` asks for its holds. Members of 0.4 store them, so they must not be reworded. A reason that
+/// ends with a space is followed by the hash of a policy.
 const HOLDS: [(StopKind, &str); 5] = [
     (StopKind::Recovery, "repeat the cancels and stops since the backup, and run igra recover again"),
     (StopKind::Move, "igra move has not given this member the history yet: run it again"),

@@ -60,7 +60,7 @@ async fn a_database_whose_log_is_gone_is_behind_at_each_start_until_its_quaranti
     drop(store);
     assert!(closed.open().is_behind());
 
-    closed.open().forget_signs().unwrap();
+    closed.open().clear_warnings().unwrap();
     assert!(!closed.open().is_behind());
 }
 

@@ -24,6 +24,7 @@ impl<R: Rules> Facts<'_, R> {
             || self.asks_for_history()
             || self.has_stops()
             || self.has_unmarked_stop()
+            || self.awaits_request_stops()
     }
 
     pub(crate) fn waiting_after(&self, told: Option<EventKey>) -> BTreeSet<EventKey> {

@@ -96,7 +96,10 @@ impl<R: Rules> Facts<'_, R> {
         if self.waits_for_node(!missing.is_empty() || stays.is_some() || is_unconfirmed) {
             missing.push(Missing::Node);
         }
-        missing.extend(stays);
+        // An unconfirmed member signs no sweep, and the history may be all that it needs for its confirmation.
+        let lacks_history =
+            is_unconfirmed && self.gaps.list.open().is_some() && stays != Some(Missing::History);
+        missing.extend(stays.into_iter().chain(lacks_history.then_some(Missing::History)));
         missing.extend(is_unconfirmed.then_some(Missing::Confirmation));
         missing
     }

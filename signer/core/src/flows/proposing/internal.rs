@@ -49,7 +49,7 @@ impl<R: Rules> Coordinator<R> {
             false => InternalDraft::Nothing,
         };
         if matches!(sweep, InternalDraft::Later | InternalDraft::Draft(Ok(_))) {
-            return sweep;
+            return self.facts().or_mark(sweep);
         }
         // UTXOs that cannot be swept do not block a migration or consolidation.
         let other = match successor.is_none()
@@ -60,7 +60,7 @@ impl<R: Rules> Coordinator<R> {
             false => self.facts().draft_move_or_consolidation(successor),
         };
         if matches!(other, InternalDraft::Later | InternalDraft::Draft(Ok(_))) {
-            return other;
+            return self.facts().or_mark(other);
         }
         // Each of the others would have carried the marks.
         self.facts().draft_mark()

@@ -51,11 +51,13 @@ pub(crate) struct Readiness {
     pub halt_stops: HaltStops,
     /// The database is a copy whose original may still run, so this signer stays disconnected from its peers.
     pub is_copy: bool,
-    /// `prohibitions` has been `Lost` since this start. A database is rolled back only between two starts, so whatever
-    /// has restored the prohibitions since then answers each further sign of the same loss.
+    /// Whether this process has seen `prohibitions` as `Lost`. A database is rolled back only while no process runs, so a
+    /// further sign of a rollback then means the same loss, and needs no second confirmation.
     pub has_doubted: bool,
-    /// A quarantine has dealt with all that the database lost of the epochs below this one.
+    /// A sign that the database lost something in an epoch below this one starts no new quarantine.
     pub recovered_below: u64,
+    /// The tag of the last quarantine that has ended in this process.
+    pub last_tag: Option<Tag>,
     /// How often this process jumped to a higher epoch because its database had lost one.
     epoch_jumps: u8,
     /// Random bytes for a quarantine tag were requested and have not arrived yet.

@@ -79,7 +79,7 @@ impl Readiness {
         if is_released {
             self.note_swept_from(out.epoch);
         }
-        self.quarantine = None;
+        self.last_tag = self.quarantine.take().and_then(|quarantine| quarantine.tag);
         self.set_copy(false, out);
         self.set_prohibitions(Prohibitions::Kept, out);
         out.write_all([Row::past(&self.past), Row::end_quarantine()]);
