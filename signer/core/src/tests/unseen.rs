@@ -439,7 +439,7 @@ fn a_coin_of_an_unseen_transaction_is_not_swept_before_its_sweep_is_final() {
 
     assert_eq!(
         signer.coordinator.facts().missing(),
-        [Missing::Coins { unswept: 1, of: 2 }, Missing::Confirmation]
+        [Missing::Coins { unswept: 1, of: 2 }, Missing::History, Missing::Confirmation]
     );
 }
 
