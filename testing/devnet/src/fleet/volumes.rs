@@ -26,7 +26,7 @@ impl Signer {
         Ok(copied.map(|()| snapshot)?)
     }
 
-    /// Reverts the data directory of a stopped signer in place. As on a reverted volume, the file [`ORIGIN`] stays the
+    /// Reverts the data directory of a stopped signer in place. As on a reverted volume, the file `ORIGIN` stays the
     /// same file.
     pub fn revert(&self, snapshot: &Path) -> anyhow::Result<()> {
         let (origin, aside) = (self.store().join(ORIGIN), self.data_dir.with_file_name(ORIGIN));

@@ -6,7 +6,7 @@ use igra_core::{AcceptedTransaction, BlockId, ChainUpdate, Input, WalletUpdate};
 use igra_devnet::Node;
 use igra_group::Group;
 use igra_signer::chain::{Beginning, BreakerSettings, Chain, ChainMetrics};
-use igra_tx::{Outpoint, SignedTransaction};
+use igra_tx::SignedTransaction;
 use tokio::{sync::mpsc, time::timeout};
 
 use crate::owners::Owners;
