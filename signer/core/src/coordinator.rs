@@ -50,8 +50,10 @@ impl<R: Rules> Coordinator<R> {
         self.set_time(now, &input);
         let is_tick = matches!(input, Input::Tick);
         let ignored = self.dispatch_input(input).err();
+        // A transaction that this step proposes must carry the new mark.
+        let looked_at = self.record_new_stops(0);
         self.advance(is_tick);
-        self.record_new_stops();
+        self.record_new_stops(looked_at);
         self.write_audit();
         self.out.finish(ignored)
     }

@@ -17,9 +17,13 @@ impl<R: Rules> Facts<'_, R> {
     /// Whether this member has a stop that the rollback of all members would undo unnoticed.
     pub(crate) fn has_unmarked_stop(&self) -> bool {
         self.marks.wishes.get(&self.setup.me).is_some_and(|wish| !self.is_on_chain(wish))
-            && (self.readiness.halt_stops.0.iter().any(|stop| stop.kind == StopKind::Halt)
-                || !self.events.cancels.is_empty()
-                || self.has_stops())
+            && self.has_stop_by_person()
+    }
+
+    pub(crate) fn has_stop_by_person(&self) -> bool {
+        self.readiness.halt_stops.0.iter().any(|stop| stop.kind == StopKind::Halt)
+            || !self.events.cancels.is_empty()
+            || self.has_stops()
     }
 
     /// The mark that this member asks for. One that may be a second copy asks for none, or the original would find a

@@ -6,7 +6,7 @@ impl<R: Rules> Coordinator<R> {
     pub(crate) fn on_mark_key(&mut self, key: igra_group::Digest) {
         self.marks.set_key(key, &self.setup);
         // Version 0.4 has not counted its stops.
-        if !self.marks.has_counted() && self.facts().has_unmarked_stop() {
+        if !self.marks.has_counted() && self.facts().has_stop_by_person() {
             self.marks.count_stop(&self.setup, &mut self.out);
         }
         let marked = self.chain.accepted.iter().filter(|(_, record)| !tags_of(record).is_empty());

@@ -10,10 +10,11 @@ const PAGE: usize = 500;
 const PAGE_BYTES: usize = 32_000;
 
 impl<R: Rules> Coordinator<R> {
-    /// Records the stops that this step has stored, and asks for their mark.
-    pub(crate) fn record_new_stops(&mut self) {
+    /// Records the stops that this step reports after its first `skipped` effects, and asks for their mark. Returns the
+    /// number of effects so far.
+    pub(crate) fn record_new_stops(&mut self, skipped: usize) -> usize {
         let (facts, now) = (self.facts(), self.setup.now.utc);
-        let notes = self.out.step.effects.iter().filter_map(Effect::new_stop);
+        let notes = self.out.step.effects.iter().skip(skipped).filter_map(Effect::new_stop);
         let stops = Vec::from_iter(notes.map(|note| facts.audit_fact(note).and_then(|it| stop_in(&it, now))));
         if !stops.is_empty() {
             stops.into_iter().flatten().for_each(|(event, stop)| self.add_stops(&event, vec![stop]));
@@ -24,6 +25,7 @@ impl<R: Rules> Coordinator<R> {
             self.marks.release();
         }
         self.audit.save_stops_read(&mut self.out);
+        self.out.step.effects.len()
     }
 
     /// Records the stops of some more audit entries from before this start. Version 0.4 has them only there.

@@ -108,7 +108,9 @@ impl Marks {
     }
 
     fn wish_own(&mut self, setup: &Setup<impl Rules>) {
-        if let Some(tag) = self.tag(self.record.number, setup).filter(|_| !self.record.is_final) {
+        if let Some(tag) =
+            self.tag(self.record.number, setup).filter(|_| self.has_counted() && !self.record.is_final)
+        {
             self.ask(setup.me, tag, setup.now.monotonic);
         }
     }

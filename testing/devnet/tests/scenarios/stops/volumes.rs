@@ -14,7 +14,7 @@ use super::{
     pays_nothing_but, plan,
 };
 use crate::{
-    restored::{keep_copies, put_back, start_on_copies, stop},
+    restored::{put_back, start_on_copies, stop},
     world::{FUNDS, World, needs_confirmation},
 };
 
@@ -53,7 +53,8 @@ async fn a_cancel_during_a_halt_survives_the_revert_of_all_volumes() {
 #[ignore = "takes half a minute; cargo xtask test --only long-tests"]
 async fn a_cancel_survives_the_revert_of_one_volume_that_has_signed_nothing_since() {
     let (mut world, earlier) = with_two_held_requests().await;
-    let snapshots = keep_copies(&mut world, &[BETA]).await;
+    // A restart after the snapshot would give the revert away.
+    let snapshots = [world.fleet.signers[BETA].snapshot().unwrap()];
     world.fleet.signers[GAMMA].kill().await.unwrap();
     cancel_at_alpha_and_beta(&world).await;
     sleep(WOULD_PAY_WITHIN).await;
