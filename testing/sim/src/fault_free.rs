@@ -93,7 +93,7 @@ impl<R: Rules> World<R> {
         // A member that is still away has something to learn.
         if self.signers.values().any(|signer| signer.away_until > self.time)
             || self.new_disks.are_due(fault_free)
-            || self.snapshots.are_due(fault_free)
+            || self.snapshots.are_due(self.time, fault_free)
         {
             return false;
         }

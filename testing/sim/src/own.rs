@@ -38,21 +38,23 @@ impl OwnTransactions {
     ) -> Result<(), String> {
         let own: Vec<&SignedTransaction> = payments.iter().map(|(_, signed)| signed).collect();
         if !self.unsure {
-            self.sweeps_are_needed(&own)?;
+            self.sweeps_are_needed(group, &own)?;
         }
-        let (marks, others): (Vec<_>, Vec<_>) = own.into_iter().partition(|signed| self.is_mark(signed));
+        let (marks, others): (Vec<_>, Vec<_>) =
+            own.into_iter().partition(|signed| self.is_mark(group, signed));
         fees_are_bounded(group, sound, &marks).and(fees_are_bounded(group, sound, &others))
     }
 
-    fn is_mark(&self, signed: &SignedTransaction) -> bool {
+    fn is_mark(&self, group: &Group, signed: &SignedTransaction) -> bool {
         let (proposal, tags) = (&signed.proposal, signed.proposal.tags());
         proposal.kind == ProposalKind::Sweep
             && proposal.inputs.len() <= 2
-            && !tags.is_empty()
-            && tags.is_subset(&self.marks)
+            // A proposer may add its own mark without asking for it, and needs no other if it is the only member.
+            && (!tags.is_disjoint(&self.marks) || group.threshold().members() == 1 && !tags.is_empty())
+            && tags.is_disjoint(&self.announced)
     }
 
-    fn sweeps_are_needed(&self, own: &[&SignedTransaction]) -> Result<(), String> {
+    fn sweeps_are_needed(&self, group: &Group, own: &[&SignedTransaction]) -> Result<(), String> {
         let mut under: BTreeMap<TransactionId, BTreeSet<Tag>> = BTreeMap::new();
         let none = BTreeSet::new();
         for signed in own {
@@ -63,7 +65,7 @@ impl OwnTransactions {
             let idle = creators.filter(|creator| carries.is_subset(creator)).count();
             // One coin may help to pay the fee for the others.
             let is_idle = idle > 1 || idle == proposal.inputs.len();
-            if proposal.kind == ProposalKind::Sweep && is_idle && !self.is_mark(signed) {
+            if proposal.kind == ProposalKind::Sweep && is_idle && !self.is_mark(group, signed) {
                 return Err(format!("{:?} sweeps coins under no tag that they lack", signed.id()));
             }
             let inherited = proposal.inputs.iter().flat_map(|coin| above(&coin.outpoint.transaction));

@@ -14,6 +14,8 @@ use crate::{
 const SETTLES_MS: u64 = 2 * DEPTHS.final_ * BLOCK_MS;
 /// No run waits longer for the revert, because a group need not be able to make its marks.
 const LONGEST_MS: u64 = 60_000;
+/// Reverted members that notice nothing have paid by then.
+const WATCHED_MS: u64 = 10_000;
 
 /// The snapshot of all volumes.
 #[derive(Default)]
@@ -23,12 +25,13 @@ pub(crate) struct Snapshots {
     is_taken: bool,
     /// Since when there has been a binding stop, and none without a mark.
     marked_since: Option<u64>,
+    watched_until: u64,
 }
 
 impl Snapshots {
-    /// Whether the run must go on for the revert, so long after the faults have stopped.
-    pub(crate) fn are_due(&self, fault_free_ms: u64) -> bool {
-        !self.kept.is_empty() && fault_free_ms < LONGEST_MS
+    /// Whether the run must go on for the revert, or for what the members do after it.
+    pub(crate) fn are_due(&self, now: u64, fault_free_ms: u64) -> bool {
+        !self.kept.is_empty() && fault_free_ms < LONGEST_MS || now < self.watched_until
     }
 }
 
@@ -58,6 +61,7 @@ impl<R: Rules> World<R> {
             self.revert_disk(member, kept);
             self.soon(self.scenario.restart_ms, ScheduledEvent::Restart(member));
         }
+        self.snapshots.watched_until = self.time + self.scenario.restart_ms + WATCHED_MS;
         self.repeat_requests(self.time + self.scenario.restart_ms + 1);
     }
 

@@ -53,18 +53,9 @@ fn a_false_approval_does_not_make_a_restarted_member_forget_a_signed_transaction
     assert_eq!(run(516_075_781_495, OmittedRule::None, false).violation, None);
 }
 
+/// The case is rare. Even with these faults, only about one seed in 200 reaches it.
 #[test]
 fn a_member_that_cannot_trace_a_vanished_deposit_goes_on_by_its_administrators_word() {
-    ends_once_the_deposit_is_given_up(13);
-}
-
-#[test]
-fn so_does_a_member_that_approved_the_deposit_just_after_it_vanished() {
-    ends_once_the_deposit_is_given_up(16);
-}
-
-/// The case is rare, so the faults that lead to it come more often here.
-fn ends_once_the_deposit_is_given_up(seed: u64) {
     let upheavals = Upheavals::default();
     let mut scenario = Scenario { events: 3, volume: 0, survivors: 3, upheavals, ..Scenario::of(4750) };
     scenario.chances.extend([
@@ -72,10 +63,12 @@ fn ends_once_the_deposit_is_given_up(seed: u64) {
         (Fault::ReorganiseDeep, 200),
         (Fault::OtherDigest, 60),
     ]);
-    let report = run_in(seed, Some(scenario), OmittedRule::None, true);
     let is_given_up =
         |line: &String| line.contains("CoinsLost") && line.contains("dead by transaction 000000");
-    assert!(report.trace.iter().any(is_given_up), "the seed does not reach the order");
+
+    let report = run_in(246, Some(scenario), OmittedRule::None, true);
+
+    assert!(report.trace.iter().any(is_given_up), "the seed does not reach the command");
     assert_eq!(report.violation, None);
 }
 

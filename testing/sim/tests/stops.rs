@@ -1,6 +1,6 @@
 //! Leaves out each rule that makes a stop, a limit or a wait hold, and checks that random seeds show it.
 
-use igra_sim::{OmittedRule, Scenario, Upheavals, run};
+use igra_sim::{OmittedRule, Scenario, Shape, Upheavals, run, run_in};
 
 const MAX_SEEDS: usize = 300;
 
@@ -43,10 +43,21 @@ fn invariant_22_a_stop_that_ends_with_its_guardian_is_noticed() {
 
 #[test]
 fn invariant_22_a_stop_that_the_revert_of_all_volumes_undoes_is_noticed() {
-    is_noticed(OmittedRule::MarksOff, |it| it.reverts_all, "after a binding");
+    // The members that signed a mark find their own signature. Only here are the others a quorum.
+    let quiet = Scenario::quiet(Shape { members: 5, threshold: 2, quorum: 3 });
+    let upheavals = Upheavals { commands: true, reverts_all: true, ..Upheavals::default() };
+    let scenario = Scenario { events: 4, upheavals, ..quiet };
+    let violation = |seed, omitted_rule| run_in(seed, Some(scenario.clone()), omitted_rule, false).violation;
+
+    let shows =
+        |seed: &u64| violation(*seed, OmittedRule::MarksOff).is_some_and(|it| it.contains("after a binding"));
+    let seed = (0..40).find(shows).expect("no seed shows the omitted rule");
+
+    assert_eq!(violation(seed, OmittedRule::None), None, "seed {seed} with all rules");
 }
 
 #[test]
+#[ignore = "takes minutes; cargo xtask test --only long-tests"]
 fn invariant_23_a_limit_that_new_disks_reset_is_noticed() {
     is_noticed(OmittedRule::HistoryAmountsOff, |it| it.disks_in_turn, "beyond the limit");
 }

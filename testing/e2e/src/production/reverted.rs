@@ -35,7 +35,7 @@ async fn play(shell: &Shell<'_>, payee: &str) -> Result<()> {
 
     for member in MEMBERS {
         let status = format!("kubectl exec -n purse purse-{member}-0 -- igra-signer quarantine status");
-        prints(shell, &status, &["store_behind", "confirmation", "copy: false"]).await?;
+        prints(shell, &status, &["missing: confirmation", "copy: false"]).await?;
     }
     shell.run("igra policy confirm production/policy.yaml --group purse --yes --timeout 4m").await?;
     shell.run(&format!("! igra pay {payee} 2 --id after --group purse --timeout 30s")).await?;
