@@ -22,7 +22,7 @@ impl<R: Rules> Coordinator<R> {
             self.ask_for_mark();
         }
         if self.facts().own_mark().is_some() {
-            self.marks.release();
+            self.marks.release(&mut self.out);
         }
         self.audit.save_stops_read(&mut self.out);
         self.out.step.effects.len()

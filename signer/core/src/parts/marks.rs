@@ -17,9 +17,6 @@ const MAC_TAG: &str = "igra.dev 2026 mark of a stop v1";
 pub(crate) struct Marks {
     key: Option<Digest>,
     record: MarkRecord,
-    /// The highest number that this database can have put on the chain. A stop that comes after a rollback, but before the
-    /// chain is read, does not raise it.
-    released: u64,
     /// The mark of each member that may not be on the chain yet, including this member's.
     pub wishes: BTreeMap<MemberIndex, Wish>,
 }
@@ -37,7 +34,7 @@ pub(crate) struct Wish {
 
 impl Marks {
     pub(crate) fn restore(record: MarkRecord) -> Self {
-        Self { record, released: record.number, ..Self::default() }
+        Self { record, ..Self::default() }
     }
 
     pub(crate) fn set_key(&mut self, key: Digest, setup: &Setup<impl Rules>) {
@@ -55,8 +52,11 @@ impl Marks {
     }
 
     /// Notes that a transaction may now carry this member's mark.
-    pub(crate) fn release(&mut self) {
-        self.released = self.record.number;
+    pub(crate) fn release(&mut self, out: &mut Out) {
+        if self.record.released != self.record.number {
+            self.record.released = self.record.number;
+            out.write(Row::mark(&self.record));
+        }
     }
 
     /// Notes the mark that a member asks for.
@@ -81,10 +81,10 @@ impl Marks {
     ) -> bool {
         let own =
             tags.iter().filter_map(|tag| number_of(tag).filter(|it| self.tag(*it, setup) == Some(*tag)));
-        let unknown = own.max().filter(|number| *number > self.released);
+        let unknown = own.max().filter(|number| *number > self.record.released);
         if let Some(number) = unknown {
-            let since_rollback = self.record.number - self.released;
-            self.released = number;
+            let since_rollback = self.record.number - self.record.released;
+            self.record.released = number;
             self.set_number(number.saturating_add(since_rollback), setup, out);
         }
         for wish in self.wishes.values_mut().filter(|wish| tags.contains(&wish.tag)) {
@@ -102,7 +102,7 @@ impl Marks {
     }
 
     fn set_number(&mut self, number: u64, setup: &Setup<impl Rules>, out: &mut Out) {
-        self.record = MarkRecord { number, is_final: false };
+        self.record = MarkRecord { number, is_final: false, ..self.record };
         out.write(Row::mark(&self.record));
         self.wish_own(setup);
     }

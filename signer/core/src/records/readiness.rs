@@ -17,6 +17,9 @@ pub(crate) struct HaltStops(pub Vec<Stop>);
 pub(crate) struct MarkRecord {
     pub number: u64,
     pub is_final: bool,
+    /// The highest number that this database can have put on the chain. A stop that comes after a rollback, but before the
+    /// chain is read, does not raise it.
+    pub released: u64,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]

@@ -49,10 +49,14 @@ fn a_new_stop_before_the_chain_is_read_does_not_hide_the_mark_of_a_lost_one() {
     halt_all(&mut trio, "anna: a theft");
     trio.run(5_000);
     let member = &mut reverted.members[0];
-    member.restart_alone(crate::StoreWarnings::default());
-    member.take(Input::MarkKey(Digest([0; 32])));
+    let restart = |member: &mut Signer| {
+        member.restart_alone(crate::StoreWarnings::default());
+        member.take(Input::MarkKey(Digest([0; 32])));
+    };
 
+    restart(member);
     member.take(Input::Forbid { event: key(&event(1)), by: "bo: a mistake".to_owned() });
+    restart(member);
     member.accept(1, 200_000, 200_000, &[trio.of_kind(ProposalKind::Sweep)[0]]);
 
     assert!(member.coordinator.view().quarantine.is_some_and(|it| it.needs_confirmation()));
