@@ -23,7 +23,8 @@ pub async fn send<K: Borrow<ApproverKey>>(
     group: GroupId,
     key: impl FnOnce() -> Result<Option<K>>,
 ) -> Result<Vec<Result<()>>> {
-    let round = Round::needing_all_but_one_of(commands.len());
+    // One response shows whether the key is needed, so the signed commands wait for no other member.
+    let round = Round::needing(1);
     let first = commands
         .iter_mut()
         .map(|(signer, command)| round.ask(signer, async |it| with_token(it, command).await));
@@ -32,11 +33,14 @@ pub async fn send<K: Borrow<ApproverKey>>(
     let key = if by_token.iter().any(|it| it.as_ref().is_err_and(lacks_right)) { key()? } else { None };
     let round = Round::needing_all_but_one_of(commands.len());
     let retry = async |((signer, command), by_token): ((&mut Signer, Command), Result<()>)| {
-        let response = round.ask(signer, async |signer| match (by_token, &key) {
-            (Err(refusal), Some(key)) if lacks_right(&refusal) => {
-                signed(signer, command, group, key.borrow()).await
+        let response = round.ask(signer, async |signer| {
+            let by_token = if signer.is_silent() { with_token(signer, &command).await } else { by_token };
+            match (by_token, &key) {
+                (Err(refusal), Some(key)) if lacks_right(&refusal) => {
+                    signed(signer, command, group, key.borrow()).await
+                }
+                (response, _) => response,
             }
-            (response, _) => response,
         });
         response.await.or_else(|error| if changes_nothing(&error) { Ok(()) } else { Err(error) })
     };

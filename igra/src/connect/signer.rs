@@ -107,6 +107,10 @@ impl Signer {
         Self { token_is_new_until: made.map(|made| made + TOKENS_ARRIVE), ..self }
     }
 
+    pub fn is_silent(&self) -> bool {
+        self.client.is_none()
+    }
+
     pub async fn call<In: Serialize, Out: DeserializeOwned>(
         &mut self,
         route: Route<In, Out>,

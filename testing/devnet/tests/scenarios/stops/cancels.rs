@@ -94,6 +94,26 @@ async fn a_cancel_waits_only_briefly_for_a_member_that_hangs() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes a minute; cargo xtask test --only long-tests"]
+async fn a_cancel_arrives_at_once_while_one_member_hangs_and_another_is_down() {
+    let (mut world, _) = with_two_held_requests().await;
+    world.fleet.signers[BETA].pause().unwrap();
+    world.fleet.signers[GAMMA].kill().await.unwrap();
+    let cancel = format!("igra cancel {STOPPED} --reason mistake {} 2>&1 || true", world.urls());
+    let began = Instant::now();
+
+    let arrival = async {
+        world.until(STOPPED, ALPHA, |view| view["stops"][0]["reason"] == "mistake").await;
+        began.elapsed()
+    };
+    let (told, arrival) = tokio::join!(world.shell(&cancel), arrival);
+
+    assert!(arrival < ONE_TIMEOUT, "{arrival:?}");
+    assert!(!told.contains("the cancel is binding"), "{told}");
+    world.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "takes half a minute; cargo xtask test --only long-tests"]
 async fn a_member_with_a_new_disk_adopts_a_cancel_that_only_one_peer_has() {
     let mut world = World::start(Plan { size: (3, 4), ..plan(PolicyFile::default()) }).await;
