@@ -72,7 +72,7 @@ impl LoopHealth {
             halt: view.halt.as_ref().map(|halt| format!("halted ({}): {}", halt.cause.as_str(), halt.text)),
             halt_remedy: HealthCheck::remedy_for(&view.halt_stops),
             is_copy: view.quarantine.as_ref().is_some_and(|quarantine| quarantine.copy),
-            quarantine: view.quarantine.as_ref().map(describe_quarantine),
+            quarantine: view.quarantine.as_ref().map(|it| describe_quarantine(it, view.halt.is_some())),
             needs_confirmation: view.quarantine.as_ref().is_some_and(QuarantineView::needs_confirmation),
             successor: successor.or_else(|| is_stranded.then(|| STRANDED.to_owned())),
             has_moved: view.history.moved,
@@ -105,7 +105,7 @@ fn too_old(view: &GroupView) -> Option<String> {
     (!old.is_empty()).then(|| format!("{}: {}", old.join(", "), igra_group::UPGRADE_FIRST))
 }
 
-fn describe_quarantine(view: &QuarantineView) -> String {
+fn describe_quarantine(view: &QuarantineView, is_halted: bool) -> String {
     let causes: Vec<&str> = view.causes.iter().map(|cause| cause.as_str()).collect();
     let missing: Vec<String> = view.missing.iter().map(waits_for).collect();
     let missing = if view.copy {
@@ -115,7 +115,9 @@ fn describe_quarantine(view: &QuarantineView) -> String {
     } else {
         missing.join(", ")
     };
-    format!("quarantined ({}): waits for {missing}", causes.join(", "))
+    let sweeps = view.missing.iter().any(|it| matches!(it, Missing::Coins { .. }));
+    let halt = if is_halted && sweeps { ". A halted group sweeps only after it is resumed" } else { "" };
+    format!("quarantined ({}): waits for {missing}{halt}", causes.join(", "))
 }
 
 fn waits_for(missing: &Missing) -> String {
@@ -199,12 +201,15 @@ mod tests {
             copy: false,
             missing,
         };
-        let told_of = describe_quarantine(&view(vec![Missing::Tag, Missing::Coins { unswept: 2, of: 3 }]));
+        let sweeping = view(vec![Missing::Tag, Missing::Coins { unswept: 2, of: 3 }]);
+        assert!(describe_quarantine(&sweeping, true).ends_with("only after it is resumed"));
+        let told_of = describe_quarantine(&sweeping, false);
         let expected = "quarantined (store_empty, backup): waits for its recovery tag to be generated, the \
                         sweeps of 2 of 3 UTXOs to be final";
         assert_eq!(told_of, expected);
         assert!(
-            describe_quarantine(&view(vec![])).ends_with("waits for the next response from its Kaspa node")
+            describe_quarantine(&view(vec![]), true)
+                .ends_with("waits for the next response from its Kaspa node")
         );
     }
 }

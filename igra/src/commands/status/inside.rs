@@ -22,7 +22,7 @@ const MAX_SHOWN: usize = 10;
 /// A payment stays open for an hour, so a busy group has many pages of them.
 const MAX_PAGES: usize = 100;
 const UNMARKED: &str = "a stop has no mark on the chain yet, so reverting all volumes would undo it. The mark needs a \
-                        spendable UTXO, and a quorum of members that can sign";
+                        spendable UTXO, a quorum of members that can sign, and room in the policy's internalFees";
 const WHO: &str = "the member";
 
 /// The members that respond, and the group as the first one sees it.
@@ -59,10 +59,12 @@ impl Reached {
         let is_unfunded = balances.max() == Some(Sompi::ZERO);
         let frozen = views.iter().flatten().filter(|view| view.freeze().is_some());
         let frozen = BTreeSet::from_iter(frozen.map(|view| &view.state.member)).len();
+        let has_unmarked_stop = views.iter().flatten().any(|view| view.has_unmarked_stop);
         // A member that is down must not hide why the others refuse.
         let best =
             views.into_iter().min_by_key(|view| view.as_ref().err().map(|error| !error.is::<Refusal>()));
-        let seen = best.context("the group has no members in this cluster")??;
+        let mut seen = best.context("the group has no members in this cluster")??;
+        seen.has_unmarked_stop = has_unmarked_stop;
         Ok(Self { signers, is_unfunded, frozen, seen })
     }
 
