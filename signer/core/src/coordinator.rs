@@ -49,7 +49,11 @@ impl<R: Rules> Coordinator<R> {
     pub fn handle(&mut self, now: Now, input: Input) -> Step {
         self.set_time(now, &input);
         let is_tick = matches!(input, Input::Tick);
+        let was_withholding = self.facts().may_have_lost_stops();
         let ignored = self.dispatch_input(input).err();
+        if was_withholding && !self.facts().may_have_lost_stops() {
+            self.resend_signing_records();
+        }
         // A transaction that this step proposes must carry the new mark.
         let looked_at = self.record_new_stops(0);
         self.advance(is_tick);

@@ -197,11 +197,4 @@ impl<R: Rules> Coordinator<R> {
             let _ = self.on_approval_envelope(envelope);
         }
     }
-
-    /// Resends this signer's approvals and partial signatures. The outbox resubmits signed transactions by itself.
-    fn resend_signing_records(&mut self) {
-        let live = self.signing_records.own.keys().filter(|id| !self.signing_records.dead.contains_key(id));
-        Vec::from_iter(live.copied()).into_iter().for_each(|id| self.send_signing_record(id));
-        self.ask_for_waiting_signatures();
-    }
 }

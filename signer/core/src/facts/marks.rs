@@ -4,7 +4,7 @@ use igra_tx::Draft;
 
 use crate::{
     facts::{Facts, proposing::internal::InternalDraft},
-    parts::marks::{Wish, are_marks},
+    parts::marks::{Wish, are_marks, is_mark},
     prelude::*,
 };
 
@@ -94,19 +94,25 @@ impl<R: Rules> Facts<'_, R> {
 
     /// Whether a signed transaction that the chain can still accept carries the mark.
     fn is_signed(&self, wish: &Wish) -> bool {
+        self.has_pending(|proposal| proposal.tags().contains(&wish.tag))
+    }
+
+    /// Whether such a transaction is signed, and the chain can still accept it.
+    fn has_pending(&self, fits: impl Fn(&Proposal) -> bool) -> bool {
         let signed = self.outbox.due.iter().filter_map(|(_, id)| self.outbox.get(id));
-        let carriers = signed.filter(|it| it.record.transaction.proposal.tags().contains(&wish.tag));
-        carriers
+        signed
+            .filter(|it| fits(&it.record.transaction.proposal))
             .filter_map(|it| self.tracked(&it.record.proposal))
             .any(|tracked| self.awaits_acceptance(&tracked) && self.may_be_accepted(&tracked))
     }
 
     /// Whether a quorum knows marks, and the last one is old enough. The pause bounds the fees for a stream of cancels.
     fn can_mark(&self) -> bool {
-        let is_mark = |record: &ChainRecord| {
+        let was_mark = |record: &ChainRecord| {
             record.link.as_ref().is_some_and(|link| link.kind == ProposalKind::Sweep && are_marks(&link.tags))
         };
         self.is_quorum_in_reach(|member| !self.peers.has_previous_release(member))
-            && !self.chain.younger_than(self.setup.group.depths().coin).any(is_mark)
+            && !self.has_pending(is_mark)
+            && !self.chain.younger_than(self.setup.group.depths().coin).any(was_mark)
     }
 }

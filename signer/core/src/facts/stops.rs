@@ -9,7 +9,7 @@ use crate::{
 impl<'a, R: Rules> Facts<'a, R> {
     /// Whether a stop withholds a proposal's approvals and partial signatures, including those from before the stop.
     pub(crate) fn is_stopped(&self, proposal: &Proposal) -> bool {
-        let is_halted = R::holds(Rule::Withheld) && self.readiness.is_halted();
+        let is_halted = R::holds(Rule::Withheld) && self.readiness.is_halted() || self.may_have_lost_stops();
         let is_covered = |event: &EventKey| {
             R::holds(Rule::Withheld) && self.events.cancels.contains_key(event)
                 || self.stop_of(event).is_some()
@@ -19,6 +19,13 @@ impl<'a, R: Rules> Facts<'a, R> {
             ProposalKind::Migrate => is_halted || self.is_frozen(),
             ProposalKind::Void | ProposalKind::Sweep | ProposalKind::Consolidate => false,
         }
+    }
+
+    /// Whether this member must act as if it were halted: it has not seen all the marks since its database was last
+    /// written, or it has found a loss that nobody has repaired yet.
+    pub(crate) fn may_have_lost_stops(&self) -> bool {
+        R::holds(Rule::Marks)
+            && (!self.chain.was_synced || self.awaits_history() || self.needs_confirmation())
     }
 
     /// The freeze or veto that blocks a request.

@@ -5,7 +5,7 @@ use super::*;
 #[test]
 fn after_a_restart_every_signing_record_is_sent_again_and_the_outbox_submitted() {
     let (mut signer, _, proposal) = assembled();
-    let step = signer.restart();
+    let step = signer.restart_and_sync();
     assert!(step.sent_kinds().contains(&MessageKind::Approve));
     assert_eq!(step.submitted(), [proposal.transaction_id()]);
     assert_eq!(signer.coordinator.epoch(), 2);
@@ -16,7 +16,7 @@ fn after_a_restart_the_signature_that_a_certificate_waits_for_is_asked_for_again
     let (mut signer, _, proposal) = approved(Q3);
     signer.hear(0, &approve(&signer, 0, 1, &proposal));
     signer.hear_unsigned(2, &approve(&signer, 2, 1, &proposal));
-    let step = signer.restart();
+    let step = signer.restart_and_sync();
     assert!(step.effects.iter().any(|effect| matches!(effect, Effect::Sign { .. })));
     let step = signer.take(Input::Signed(partial(&signer.group, signer.me, &proposal)));
     assert!(step.sent_kinds().contains(&MessageKind::Partial));
@@ -29,7 +29,7 @@ fn after_a_restart_the_key_is_not_asked_to_sign_a_payment_that_was_cancelled_mea
     signer.hear_unsigned(2, &approve(&signer, 2, 1, &proposal));
     signer.take(Input::Cancel { event: key(&event), by: "alice".to_owned() });
 
-    let step = signer.restart();
+    let step = signer.restart_and_sync();
 
     assert!(!step.effects.iter().any(|effect| matches!(effect, Effect::Sign { .. })), "{step:?}");
 }

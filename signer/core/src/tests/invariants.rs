@@ -302,7 +302,8 @@ proptest! {
             played.play(turn);
             let mut twin = Signer::with_policy(1, quorum, policy());
             (twin.rows, twin.now) = (played.signer.rows.clone(), played.signer.now);
-            let again = twin.restart();
+            let mut again = twin.restart();
+            again.effects.extend(twin.wallet(played.signer.coordinator.chain.view.coins.values().cloned().collect()).effects);
             for id in 0..EVENTS {
                 let event = key(&event(id.into()));
                 prop_assert_eq!(promised_state(&played.signer, &event), promised_state(&twin, &event));

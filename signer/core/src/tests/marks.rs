@@ -3,8 +3,11 @@
 use igra_group::Digest;
 use igra_tx::ProposalKind;
 
-use super::{kit::Trio, *};
-use crate::{HaltCause, QuarantineView, StopKind};
+use super::{
+    kit::{TIMING, Trio},
+    *,
+};
+use crate::{HaltCause, QuarantineView, Step, StopKind};
 
 const KAS: u64 = 100_000_000;
 
@@ -61,6 +64,34 @@ fn a_new_stop_before_the_chain_is_read_does_not_hide_the_mark_of_a_lost_one() {
 
     assert!(member.coordinator.view().quarantine.is_some_and(|it| it.needs_confirmation()));
     assert!(member.coordinator.view().has_unmarked_stop, "the new stop needs a mark of its own");
+}
+
+#[test]
+fn a_stored_signature_is_neither_sent_nor_combined_before_the_chain_is_read() {
+    let (mut signer, invoice, proposal) = approved(Q2);
+
+    let steps = [signer.restart(), signer.hear(0, &approve(&signer, 0, 1, &proposal))];
+
+    assert!(!steps.iter().flat_map(Step::sent_kinds).any(MessageKind::carries_signatures), "{steps:?}");
+    assert_eq!(state(&signer, &invoice), SessionState::Signed);
+    assert!(signer.wallet(Vec::new()).sent_kinds().contains(&MessageKind::Approve));
+    assert_eq!(state(&signer, &invoice), SessionState::Assembled);
+}
+
+#[test]
+fn a_member_whose_node_has_pruned_the_time_of_its_marks_needs_a_confirmation() {
+    let (mut signer, _, proposal) = approved(Q2);
+    signer.restart();
+    let gap = ChainUpdate { restarted: true, gapless: false, since_birthday: false, ..tip_at(2_000_000) };
+    signer.take(Input::Chain(gap));
+
+    let mut steps = vec![signer.wallet_at(2_000_000, Vec::new())];
+    steps.push(signer.hear(0, &approve(&signer, 0, 1, &proposal)));
+    steps.extend((0..8).map(|_| signer.after(TIMING.catch_up.0)));
+
+    assert!(!steps.iter().flat_map(Step::sent_kinds).any(MessageKind::carries_signatures), "{steps:?}");
+    assert!(steps.iter().all(|step| step.submitted().is_empty()), "{steps:?}");
+    assert!(signer.coordinator.view().quarantine.is_some_and(|it| it.needs_confirmation()));
 }
 
 #[test]

@@ -237,7 +237,7 @@ fn in_quarantine_approvals_made_before_are_not_sent_again() {
     let (mut signer, event, _) = approved(Q2);
     let lost = proposal_from(&signer, &event, 20);
     show_promise(&mut signer, 0, 4, &lost);
-    assert!(!signer.restart().sent_kinds().contains(&MessageKind::Approve));
+    assert!(!signer.restart_and_sync().sent_kinds().contains(&MessageKind::Approve));
 }
 
 #[test]

@@ -21,7 +21,8 @@ fn invariant_21_after_a_cancel_or_a_halt_no_earlier_approval_leaves_also_after_a
             let (mut signer, _, proposal) = approved(quorum);
             signer.take(stop.clone());
 
-            let steps = [signer.hear(0, &propose(0, &proposal)), ask_for_all(&mut signer), signer.restart()];
+            let steps =
+                [signer.hear(0, &propose(0, &proposal)), ask_for_all(&mut signer), signer.restart_and_sync()];
 
             let sent = Vec::from_iter(steps.iter().flat_map(Step::sent_kinds));
             assert!(sent.contains(&MessageKind::Withheld), "{stop:?}: {sent:?}");

@@ -18,9 +18,9 @@ impl<R: Rules> Facts<'_, R> {
         let found = match cause {
             QuarantineCause::StoreEmpty if self.chain.accepted.values().any(is_by_igra) => Prohibitions::Lost,
             QuarantineCause::StoreEmpty => Prohibitions::LostIfUsed,
-            // The member was down for a long time, but its database is intact.
-            QuarantineCause::CoinsUnexplained => Prohibitions::Kept,
-            QuarantineCause::PromiseUnknown
+            // A long outage looks like a rollback whose marks the Kaspa node has pruned.
+            QuarantineCause::CoinsUnexplained
+            | QuarantineCause::PromiseUnknown
             | QuarantineCause::EpochUnknown
             | QuarantineCause::SignatureUnknown
             | QuarantineCause::Backup

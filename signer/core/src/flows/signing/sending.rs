@@ -3,6 +3,13 @@
 use crate::{coordinator::Coordinator, facts::tracked::Tracked, prelude::*};
 
 impl<R: Rules> Coordinator<R> {
+    /// Resends this signer's approvals and partial signatures. The outbox resubmits signed transactions by itself.
+    pub(crate) fn resend_signing_records(&mut self) {
+        let live = self.signing_records.own.keys().filter(|id| !self.signing_records.dead.contains_key(id));
+        Vec::from_iter(live.copied()).into_iter().for_each(|id| self.send_signing_record(id));
+        self.resume_proposals();
+    }
+
     pub(crate) fn send_signing_record(&mut self, id: ProposalId) {
         self.send_approval(To::All, id);
         self.send_partial(To::All, id);

@@ -346,6 +346,14 @@ impl Signer {
         step
     }
 
+    /// The same as `restart`, and then the Kaspa node shows the same wallet as before.
+    pub(crate) fn restart_and_sync(&mut self) -> Step {
+        let before = self.coordinator.chain.view.clone();
+        let mut step = self.restart();
+        step.effects.extend(self.wallet_at(before.virtual_daa, before.coins.into_values().collect()).effects);
+        step
+    }
+
     /// Restarts from the written rows. No other member says hello.
     pub(crate) fn restart_alone(&mut self, warnings: StoreWarnings) -> Step {
         let mut step = self.restart_unproven(warnings);

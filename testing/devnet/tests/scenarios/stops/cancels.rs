@@ -7,6 +7,7 @@ use std::{
 
 use igra_config::PolicyFile;
 use igra_devnet::{Flow, Link};
+use igra_group::{SOMPI_PER_KAS, Sompi};
 
 use super::{
     ALPHA, BETA, EVERYBODY, GAMMA, change_policy, pays_nothing_but, plan, replace_disk, until_held,
@@ -14,7 +15,7 @@ use super::{
 };
 use crate::{
     restored::{keep_copies, put_back},
-    world::{Plan, World},
+    world::{FUNDS, Plan, World},
 };
 
 pub(super) const STOPPED: &str = "stopped";
@@ -25,7 +26,7 @@ const ONE_TIMEOUT: Duration = Duration::from_secs(15);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_signature_from_before_a_cancel_does_not_reach_a_member_that_returns() {
-    let (mut world, betas_node) = signed_by_alpha_alone().await;
+    let (mut world, [_, betas_node]) = signed_by_alpha_alone().await;
 
     cancel_at_alpha_and_beta(&world).await;
     bring_gamma_back(&mut world).await;
@@ -40,7 +41,7 @@ async fn a_signature_from_before_a_cancel_does_not_reach_a_member_that_returns()
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "takes half a minute; cargo xtask test --only long-tests"]
 async fn a_signature_from_before_a_halt_reaches_a_member_that_returns_only_after_the_resume() {
-    let (mut world, betas_node) = signed_by_alpha_alone().await;
+    let (mut world, [_, betas_node]) = signed_by_alpha_alone().await;
 
     at_alpha_and_beta(&world, &["halt", "--reason", "an incident"]).await;
     bring_gamma_back(&mut world).await;
@@ -151,18 +152,25 @@ async fn a_void_keeps_its_reason_when_all_disks_are_replaced_in_turn() {
 }
 
 /// gamma is down and so is the link to beta's node, so the payment of [`STOPPED`] has only alpha's signature.
-async fn signed_by_alpha_alone() -> (World, Link) {
+/// Returns the links to the nodes of alpha and beta.
+pub(super) async fn signed_by_alpha_alone() -> (World, [Link; 2]) {
     let node = World::node().await;
-    let betas_node = Link::to(node.options().rpc.unwrap()).await.unwrap();
-    let own_nodes = BTreeMap::from([("beta".to_owned(), betas_node.rpc_url())]);
-    let mut world = World::start_on(node, Plan { own_nodes, ..plan(PolicyFile::default()) }).await;
+    let link = async || Link::to(node.options().rpc.unwrap()).await.unwrap();
+    let (alphas_node, betas_node) = (link().await, link().await);
+    let own_nodes = BTreeMap::from([
+        ("alpha".to_owned(), alphas_node.rpc_url()),
+        ("beta".to_owned(), betas_node.rpc_url()),
+    ]);
+    // A mark then spends another UTXO than the payment.
+    let coins = vec![FUNDS, Sompi(SOMPI_PER_KAS / 2)];
+    let mut world = World::start_on(node, Plan { own_nodes, coins, ..plan(PolicyFile::default()) }).await;
     // After a clean shutdown, its peers know that it is down, and queue their messages for it.
     world.fleet.signers[GAMMA].stop().await.unwrap();
     betas_node.set(Flow::Cut);
     world.until_group(BETA, |group| group["nodeSynced"] == false).await;
     world.post(STOPPED, ALPHA).await;
     world.until(STOPPED, ALPHA, |view| view["ownApprovals"][0].is_string()).await;
-    (world, betas_node)
+    (world, [alphas_node, betas_node])
 }
 
 /// Also returns an earlier payment, by which a member with an empty database sees that it may have lost something.
@@ -181,7 +189,7 @@ pub(super) async fn cancel_at_alpha_and_beta(world: &World) {
     at_alpha_and_beta(world, &["forbid", "--reason", "a mistake", &World::key(STOPPED)]).await;
 }
 
-async fn at_alpha_and_beta(world: &World, command: &[&str]) {
+pub(super) async fn at_alpha_and_beta(world: &World, command: &[&str]) {
     for member in [ALPHA, BETA] {
         world.fleet.signers[member].command(command).await.unwrap();
     }

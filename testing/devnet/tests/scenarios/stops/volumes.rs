@@ -3,12 +3,16 @@
 use std::fs;
 
 use igra_config::PolicyFile;
+use igra_devnet::Flow;
 use serde_json::Value;
 use tokio::time::sleep;
 
 use super::{
     ALPHA, BETA, EVERYBODY, GAMMA, WOULD_PAY_WITHIN,
-    cancels::{OTHER, STOPPED, bring_gamma_back, cancel_at_alpha_and_beta, with_two_held_requests},
+    cancels::{
+        OTHER, STOPPED, at_alpha_and_beta, bring_gamma_back, cancel_at_alpha_and_beta, signed_by_alpha_alone,
+        with_two_held_requests,
+    },
     change_policy,
     guardians::{key_of_anna, stop_as_anna},
     pays_nothing_but, plan,
@@ -47,6 +51,29 @@ async fn a_cancel_during_a_halt_survives_the_revert_of_all_volumes() {
         world.forbid(&EVERYBODY, &World::key(STOPPED), "a mistake").await;
     })
     .await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes half a minute; cargo xtask test --only long-tests"]
+async fn a_signature_in_a_snapshot_does_not_reach_a_member_that_has_missed_the_halt() {
+    let (mut world, [alphas_node, betas_node]) = signed_by_alpha_alone().await;
+    let snapshots = [ALPHA, BETA].map(|member| world.fleet.signers[member].snapshot().unwrap());
+    at_alpha_and_beta(&world, &["halt", "--reason", "an incident"]).await;
+    betas_node.set(Flow::OPEN);
+    for member in [ALPHA, BETA] {
+        world.until_group(member, |group| group["hasUnmarkedStop"] != true).await;
+    }
+
+    stop(&mut world, &[ALPHA, BETA]).await;
+    alphas_node.set(Flow::Cut);
+    start_on_copies(&mut world, &[ALPHA, BETA], &snapshots);
+    bring_gamma_back(&mut world).await;
+
+    pays_nothing_but(&world, &[]).await;
+    alphas_node.set(Flow::OPEN);
+    world.until_group(ALPHA, needs_confirmation).await;
+    pays_nothing_but(&world, &[]).await;
+    world.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
