@@ -64,7 +64,7 @@ impl Reached {
         let best =
             views.into_iter().min_by_key(|view| view.as_ref().err().map(|error| !error.is::<Refusal>()));
         let mut seen = best.context("the group has no members in this cluster")??;
-        seen.has_unmarked_stop = has_unmarked_stop;
+        seen.state.has_unmarked_stop = has_unmarked_stop;
         Ok(Self { signers, is_unfunded, frozen, seen })
     }
 
