@@ -26,7 +26,7 @@ while read -r type module resolution skips; do
         --moduleResolution "$resolution" --typeRoots "$tools/node_modules/@types" --types node "$type-$module/program.ts"
     node "$type-$module/program.js"
 done <<'END'
-commonjs commonjs node10 false
+commonjs commonjs bundler false
 commonjs node16 node16 true
 commonjs nodenext nodenext true
 module nodenext nodenext true
@@ -40,8 +40,6 @@ node --input-type=commonjs <<'END'
 const assert = require("node:assert/strict");
 const required = require("igra-client");
 
-// Node.js before 20.19 cannot require an ES module.
-assert.ok(!require("node:util").types.isModuleNamespaceObject(required));
 import("igra-client").then((imported) => {
   for (const name of Object.keys(required)) assert.equal(imported[name], required[name], name);
 });

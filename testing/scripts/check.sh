@@ -21,11 +21,11 @@ ln -s "$work/clients/typescript" testing/node_modules/igra-client
 export PATH="$work/node_modules/.bin:$PATH" PYTHONPATH="$tools/python:$work/clients/python/src"
 
 set -x
-python3 -m mypy --strict --python-version 3.10 clients/python docs/examples $scenarios
+python3 -m mypy --strict --python-version 3.15 clients/python docs/examples $scenarios
 python3 -m unittest discover --start-directory clients/python/tests
 python3 -m unittest discover --start-directory docs/examples/exchange
 eslint --max-warnings 0 --config testing/scripts/eslint.config.mjs clients docs testing/scripts $scenarios
 tsc --project clients/typescript
-tsc --strict --noEmit --module nodenext --types node --skipLibCheck docs/examples/clients/*.mts $scenarios/*.mts
+tsc --strict --noEmit --erasableSyntaxOnly --module nodenext --types node --skipLibCheck docs/examples/clients/*.mts $scenarios/*.mts
 npm test --offline --prefix clients/typescript
 sh "$root/clients/test-install.sh" "$tools"

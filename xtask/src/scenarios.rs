@@ -235,7 +235,7 @@ fn program(places: &Places, tools: &Tools, stage: &Stage, arguments: &[&str]) ->
         .env("IGRA_XTASK", format!("/proc/{}/exe", std::process::id()))
         .env("IGRA_PROMETHEUS", setup::PROMETHEUS.folder(places).join("prometheus"))
         .env("IGRA_SCRIPTS", setup::scripts_folder(places))
-        .env("PATH", setup::path_with_node(places))
+        .env("PATH", setup::path_with_interpreters(places))
         .env("IGRA_HOST_IP", &stage.host_address)
         .env("IGRA_FAILURE_FILE", stage.failure_file())
         .env("IGRA_RUN_DIR", &stage.folder);

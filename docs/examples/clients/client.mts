@@ -4,7 +4,7 @@ import { createPrivateKey, sign as signHash } from "node:crypto";
 import { closeSync, existsSync, fsyncSync, openSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 
-import { blake3 } from "@noble/hashes/blake3";
+import { blake3 } from "@noble/hashes/blake3.js";
 
 interface Request {
   network: string;
@@ -52,7 +52,7 @@ function sign(request: Request): Request {
     ...(request.deadline == null ? [Buffer.of(0)] : [Buffer.of(1), u64(request.deadline)]),
     text(request.memo ?? ""),
   ];
-  const hash = blake3(Buffer.concat(parts), { context: "igra.dev 2026 request v1" });
+  const hash = blake3(Buffer.concat(parts), { context: Buffer.from("igra.dev 2026 request v1") });
   const signature = signHash(null, hash, createPrivateKey(readFileSync(setting("KEY"))));
   return { ...request, approvals: [{ approver: setting("APPROVER"), signature: signature.toString("hex") }] };
 }
@@ -117,5 +117,5 @@ if (command === "sign") {
 } else if (command === "follow" && words.length >= 1) {
   await follow(words[0], Number(words[1] ?? 0));
 } else {
-  fail("usage: client.mjs sign | pay ID ADDRESS SOMPI [MEMO] | follow FILE [SINCE]");
+  fail("usage: client.mts sign | pay ID ADDRESS SOMPI [MEMO] | follow FILE [SINCE]");
 }

@@ -21,7 +21,7 @@ Json = dict[str, Any]
 # Calls take turns, so that a member that stands still holds nothing up.
 MEMBERS = cycle(os.environ.get("API", "").split())
 TLS = ssl.create_default_context()
-# Python 3.13 would refuse a private CA that has no keyUsage.
+# Python would refuse a private CA that has no keyUsage.
 TLS.verify_flags &= ~ssl.VERIFY_X509_STRICT
 
 

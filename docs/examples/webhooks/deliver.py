@@ -20,7 +20,7 @@ from igra_client import Client, FeedGap, FeedPage, IgraError, Item, Unavailable
 
 HEADERS = {"content-type": "application/json", "user-agent": "igra-webhooks/1"}
 TLS = ssl.create_default_context()
-# Python 3.13 would refuse a private CA that has no keyUsage.
+# Python would refuse a private CA that has no keyUsage.
 TLS.verify_flags &= ~ssl.VERIFY_X509_STRICT
 
 

@@ -12,11 +12,11 @@ use crate::{
 };
 
 pub fn check(bench: &Bench) -> Result<Report> {
-    if bench.missing.iter().any(|missing| [setup::SCRIPTS, setup::NODE].contains(&missing.tool)) {
-        return Ok(Report::Skipped("its packages or a recent Node.js are missing"));
+    if bench.missing.iter().any(|missing| missing.tool == setup::SCRIPTS) {
+        return Ok(Report::Skipped("its packages or their interpreters are missing"));
     }
     let mut checks = command("sh", &["testing/scripts/check.sh"]);
     checks.arg(setup::scripts_folder(bench.places)).current_dir(&bench.places.root);
-    checks.env("PATH", setup::path_with_node(bench.places));
+    checks.env("PATH", setup::path_with_interpreters(bench.places));
     shown_if_failed(bench, "scripts", |log| logged(&mut checks, log, "scripts"))
 }

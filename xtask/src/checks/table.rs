@@ -10,7 +10,7 @@ use super::{
     test_runner::Sharing,
     tiers,
 };
-use crate::setup::{CLIPPY, FOR_INTEGRATION, KUBERNETES, NODE, RUSTFMT, SCRIPTS};
+use crate::setup::{CLIPPY, FOR_INTEGRATION, KUBERNETES, RUSTFMT, SCRIPTS};
 
 /// The step with the tests that plain `cargo test` runs too.
 pub const UNIT: &str = "unit";
@@ -54,8 +54,7 @@ pub const ROUNDS: &[(Tier, &[Step])] = &[
             spare("clippy", "no warnings", steps::clippy).with(&[CLIPPY]),
             spare("docs", "rustdoc without warnings", steps::docs),
             spare("doc-tests", "the examples in doc comments", steps::doc_tests).part_of(TESTS),
-            check("scripts", "mypy, tsc, eslint, the clients' unit tests", scripts::check)
-                .with(&[NODE, SCRIPTS]),
+            check("scripts", "mypy, tsc, eslint, the clients' unit tests", scripts::check).with(&[SCRIPTS]),
         ],
     ),
     (

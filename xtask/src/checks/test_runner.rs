@@ -91,7 +91,7 @@ fn jobs<'a>(bench: &Bench<'a>, step: &str, sharing: Sharing) -> Result<Vec<Job<'
 /// The variables by which tests find their tools.
 fn variables(bench: &Bench, jobs: &[Job]) -> Result<Variables> {
     let mut variables = vec![
-        ("PATH", setup::path_with_node(bench.places)),
+        ("PATH", setup::path_with_interpreters(bench.places)),
         ("IGRA_CACHE", bench.places.cache.clone().into()),
     ];
     // This is the convention of envtest.

@@ -21,7 +21,7 @@ pub fn pack(places: &Places, time: &str, files: &Path) -> Result<()> {
     for (language, name, end) in ARCHIVES {
         let mut script = command("sh", &["clients/pack.sh", language]);
         script.arg(&tools).arg(files).current_dir(&places.root);
-        output(script.env("SOURCE_DATE_EPOCH", time).env("PATH", setup::path_with_node(places)))?;
+        output(script.env("SOURCE_DATE_EPOCH", time).env("PATH", setup::path_with_interpreters(places)))?;
         ensure!(
             files.join(format!("{name}-{VERSION}{end}")).exists(),
             "the package in clients/{language} has another version than Cargo.toml: set it to {VERSION}"

@@ -4,6 +4,7 @@ mod conda;
 mod container_images;
 mod go_programs;
 mod go_toolchain;
+mod interpreters;
 mod kubernetes;
 mod packages;
 mod postgresql;
@@ -34,12 +35,13 @@ use crate::{
 pub use conda::Environment;
 pub use container_images::{ImageStore, PAUSE, provide_builder};
 pub use go_programs::fnv1a;
+pub use interpreters::path as path_with_interpreters;
 pub use kubernetes::{Kubernetes, has_kubernetes};
 pub use packages::clang;
 pub use rocksdb::folder as rocksdb_folder;
 pub use ruff::provide as provide_ruff;
 pub use rust_tools::{NIGHTLY, provide_deny, provide_fuzz, provide_llvm_cov, provide_semver_checks};
-pub use scripts::{folder as scripts_folder, path_with_node};
+pub use scripts::folder as scripts_folder;
 pub use servers::PROMETHEUS;
 
 /// The tasks that the machine should be able to do.
@@ -66,16 +68,14 @@ pub const RUSTFMT: &str = "rustfmt";
 pub const CLIPPY: &str = "clippy";
 pub const KUBERNETES: &str = "kubernetes";
 pub const SCRIPTS: &str = "scripts";
-pub const NODE: &str = "node";
 pub const FOR_INTEGRATION: &[&str] =
-    &[KUBERNETES, NODE, SCRIPTS, "chromium", "prometheus", "alertmanager", "nginx"];
+    &[KUBERNETES, SCRIPTS, "chromium", "prometheus", "alertmanager", "nginx"];
 
 type Provide = fn(&Places) -> Result<()>;
 
 /// The tools that only some tests need, with parts of these tests' names.
-const TEST_TOOLS: [(&str, Provide, &[&str]); 6] = [
+const TEST_TOOLS: [(&str, Provide, &[&str]); 5] = [
     ("chromium", packages::provide_browser, &["page::tests::browser::"]),
-    (NODE, scripts::provide_node, &["bridge::", "packages::guide::", "packages::tour::"]),
     (
         SCRIPTS,
         scripts::provide,
@@ -258,13 +258,12 @@ pub fn provide_postgresql(places: &Places) -> Result<PathBuf> {
     postgresql::provide(places)
 }
 
-/// Installs Node.js and the packages of `testing/scripts`.
+/// Installs Node.js, Python and the packages of `testing/scripts`.
 ///
 /// # Errors
 /// A package could not be downloaded.
 pub fn provide_scripts(places: &Places) -> Result<()> {
     let _lock = lock(places)?;
-    scripts::provide_node(places)?;
     scripts::provide(places)
 }
 
@@ -274,7 +273,6 @@ pub fn provide_scripts(places: &Places) -> Result<()> {
 /// A package could not be downloaded.
 pub fn provide_packers(places: &Places) -> Result<PathBuf> {
     let _lock = lock(places)?;
-    scripts::provide_node(places)?;
     scripts::provide_packers(places)
 }
 

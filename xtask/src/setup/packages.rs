@@ -36,7 +36,7 @@ const CLUSTER: [&str; 7] =
     ["conntrack", "containerd", "containernetworking-plugins", "iproute2", "iptables", "runc", "util-linux"];
 
 /// The packages of which we need only programs. Any other source of these programs will do, and may conflict with
-/// Debian's package: Docker's `containerd.io` has containerd and runc, and NodeSource's `nodejs` has npm.
+/// Debian's package: Docker's `containerd.io` has containerd and runc.
 const PROGRAMS: &[(&str, &[&str])] = &[
     ("binutils", &["strip"]),
     ("buildah", &["buildah"]),
@@ -54,8 +54,6 @@ const PROGRAMS: &[(&str, &[&str])] = &[
     ("libclang-dev", &["clang"]),
     ("make", &["make"]),
     ("mmdebstrap", &["mmdebstrap"]),
-    ("nodejs", &["node"]),
-    ("npm", &["npm"]),
     ("openssl", &["openssl"]),
     ("protobuf-compiler", &["protoc"]),
     ("runc", &["runc"]),
@@ -192,9 +190,9 @@ mod tests {
     }
 
     #[test]
-    fn programs_of_docker_and_nodesource_are_used() {
-        let has = |program: &str| ["containerd", "ctr", "runc", "node", "npm"].contains(&program);
-        let packages = ["conntrack", "containerd", "libc6-dev", "nodejs", "npm", "runc"];
+    fn programs_of_docker_are_used() {
+        let has = |program: &str| ["containerd", "ctr", "runc"].contains(&program);
+        let packages = ["conntrack", "containerd", "libc6-dev", "runc"];
 
         assert_eq!(needed(&packages, has), ["conntrack", "libc6-dev"]);
     }

@@ -2,19 +2,16 @@
 
 from collections.abc import Iterable
 from dataclasses import dataclass, field, replace
-from typing import Generic, TypeVar
 
 from ._amounts import check_integer
 from ._group import Group
 from ._http import Failure
-from ._models import Payment, T
+from ._models import Payment
 from ._stops import reported_stops
-
-V = TypeVar("V")
 
 
 @dataclass(frozen=True)
-class Poll(Generic[T]):
+class Poll[T]:
     """The responses to one request at each URL. A vote is the name that a URL has given itself, and a value."""
 
     needed: int
@@ -27,12 +24,12 @@ class Poll(Generic[T]):
     def is_enough(self, votes: Iterable[tuple[str, object]]) -> bool:
         return len(dict(votes)) >= self.needed
 
-    def agreed(self, votes: list[tuple[str, V]]) -> list[V]:
+    def agreed[V](self, votes: list[tuple[str, V]]) -> list[V]:
         """The values other than None for which enough members vote."""
         values = (value for _, value in votes if value is not None)
         return [value for value in values if self.is_enough(vote for vote in votes if vote[1] == value)]
 
-    def one(self, votes: list[tuple[str, V]]) -> V | None:
+    def one[V](self, votes: list[tuple[str, V]]) -> V | None:
         return next(iter(self.agreed(votes)), None)
 
     def reached(self, votes: list[tuple[str, int]]) -> int:

@@ -4,7 +4,7 @@ import time
 from collections.abc import Callable, Iterator
 from contextlib import suppress
 from dataclasses import dataclass
-from typing import Generic, Protocol, TypeVar
+from typing import Protocol
 
 from ._errors import FeedGap, IgraError, Refused, Unavailable
 from ._http import Call, Failure, Query
@@ -28,10 +28,7 @@ class _Page(Protocol):
     def more(self) -> bool: ...
 
 
-P = TypeVar("P", bound=_Page)
-
-
-def pages(read_page: Callable[[Query, int], P], after: str | None, since: int | None = None) -> Iterator[P]:
+def pages[P: _Page](read_page: Callable[[Query, int], P], after: str | None, since: int | None = None) -> Iterator[P]:
     # A member would skip everything between a saved cursor and `since`, so it gets both only to skip a gap.
     more, start = True, since if after is None else None
     while True:
@@ -47,7 +44,7 @@ def pages(read_page: Callable[[Query, int], P], after: str | None, since: int | 
 
 
 @dataclass(frozen=True)
-class Feed(Generic[P]):
+class Feed[P: _Page]:
     members: Members
     timeout: float
     path: str

@@ -14,7 +14,7 @@ from threading import Timer
 from typing import Generic
 from urllib.parse import urlencode, urlsplit
 
-from ._models import Json, T
+from ._models import Json
 
 Query = Mapping[str, str | int | None]
 
@@ -29,7 +29,7 @@ _TURNED_AWAY = {"busy", "disk_nearly_full", "stopped", "tokens_unreadable", "too
 
 
 @dataclass(frozen=True)
-class Call(Generic[T]):
+class Call[T]:
     """A GET request, or a POST request if it has a body. `read` raises TypeError for a response that it cannot use."""
 
     path: str
@@ -82,7 +82,7 @@ class Endpoint:
         self._prefix = parts.path
         self._token = token
 
-    def send(self, call: Call[T], member: str | None, timeout: float) -> tuple[T, str | None]:
+    def send[T](self, call: Call[T], member: str | None, timeout: float) -> tuple[T, str | None]:
         """With `member`, any other member declines the request. Returns the result, and who has confirmed it."""
         response, body = self._exchange(call, member, timeout)
         try:
@@ -98,7 +98,7 @@ class Endpoint:
         except TypeError as error:
             raise Failure(f"the response is incomplete, or not from a member: {error}") from None
 
-    def _exchange(self, call: Call[T], member: str | None, timeout: float) -> tuple[HTTPResponse, bytes]:
+    def _exchange[T](self, call: Call[T], member: str | None, timeout: float) -> tuple[HTTPResponse, bytes]:
         query = urlencode({name: value for name, value in call.query.items() if value is not None})
         target = self._prefix + call.path + (query and f"?{query}")
         body = None if call.body is None else json.dumps(call.body).encode()

@@ -10,7 +10,7 @@ from ._agreement import Poll
 from ._errors import OutcomeUnknown, Refused
 from ._group import Group
 from ._http import Call, Endpoint, Failure
-from ._models import Json, T, required, word
+from ._models import Json, required, word
 from ._retries import Deadline, unavailable
 
 SAME_ID = "The request may still be paid, so repeat it only with the same id"
@@ -58,7 +58,7 @@ class Members:
         self._size = len(group.public_keys)
         self._may_share_urls = len(endpoints) < self._size
 
-    def any(self, call: Call[T], deadline: Deadline) -> T:
+    def any[T](self, call: Call[T], deadline: Deadline) -> T:
         """Returns the first member's result. Raises Refused, Unavailable, or for a POST request OutcomeUnknown.
 
         A refusal counts only if the needed number of URLs return its code.
@@ -82,7 +82,7 @@ class Members:
         refusals = self._agreed_refusals(failures)
         raise _refused(max(refusals, key=_is_conclusive)) if refusals else error
 
-    def one(self, member: str, call: Call[T], deadline: Deadline) -> T:
+    def one[T](self, member: str, call: Call[T], deadline: Deadline) -> T:
         """Searches once for a member of the roster, and returns its result. Raises Refused or Failure."""
         if self.needed > 1:
             try:
@@ -103,7 +103,7 @@ class Members:
                     break
         raise found
 
-    def each(self, call: Call[T], deadline: Deadline, expected: str = "") -> Poll[T]:
+    def each[T](self, call: Call[T], deadline: Deadline, expected: str = "") -> Poll[T]:
         """Asks once at each URL. Raises Refused if refusals other than the `expected` code rule out an agreement."""
         poll, candidates, refusal = Poll[T](self.needed), set[str](), None
         for route in sorted(self._routes, key=lambda route: route.hung_at):
@@ -150,7 +150,7 @@ class Members:
         refusals = [failure for failure in failures.values() if failure.is_refusal]
         return [one for one in refusals if sum(other.code == one.code for other in refusals) >= self.needed]
 
-    def _vote(self, route: _Route, call: Call[T], deadline: Deadline) -> tuple[str, T]:
+    def _vote[T](self, route: _Route, call: Call[T], deadline: Deadline) -> tuple[str, T]:
         """A URL has one vote, because a dishonest member can claim any name.
 
         Behind a load balancer, it could vote at several URLs. Honest members there decline requests for another name.
@@ -169,7 +169,7 @@ class Members:
         recently = time.monotonic() - _AVOIDED
         return sorted(self._routes, key=lambda route: (member not in route.members, max(route.failed_at, recently)))
 
-    def _at(
+    def _at[T](
         self, route: _Route, call: Call[T], member: str | None, tries: int, deadline: Deadline, history: list[Failure]
     ) -> T:
         """Repeats a request at one URL while a load balancer may choose a better member. Adds to `history`."""
@@ -190,7 +190,7 @@ class Members:
                     route.resting[member] = (route.failed_at + failure.retry_after, failure)
                 raise
 
-    def _send(self, route: _Route, call: Call[T], member: str | None, deadline: Deadline) -> T:
+    def _send[T](self, route: _Route, call: Call[T], member: str | None, deadline: Deadline) -> T:
         timeout = self._timeout(deadline)
         # A member checks the group of a signed request by itself, so a token for payments needs no role `read`.
         if not route.name and call.path != "/v1/events":

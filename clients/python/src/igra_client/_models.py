@@ -5,10 +5,9 @@ A later version of Igra may add states, kinds and codes, so these are plain stri
 
 import re
 from dataclasses import dataclass, field
-from typing import Any, Literal, TypeVar
+from typing import Any, Literal
 
 Json = dict[str, Any]
-T = TypeVar("T")
 
 
 @dataclass(frozen=True)
@@ -230,7 +229,7 @@ def read_deposits(json: Json) -> tuple[list[PendingDeposit], str | None]:
     return deposits, optional(json, "next", str)
 
 
-def required(json: Json, name: str, kind: type[T]) -> T:
+def required[T](json: Json, name: str, kind: type[T]) -> T:
     value = json.get(name) if isinstance(json, dict) else None
     # True is an instance of int, and equals 1. No member sends a number that JavaScript or SQLite could not hold.
     if type(value) is not kind or isinstance(value, int) and abs(value) >= 2**53:
@@ -238,7 +237,7 @@ def required(json: Json, name: str, kind: type[T]) -> T:
     return value
 
 
-def optional(json: Json, name: str, kind: type[T]) -> T | None:
+def optional[T](json: Json, name: str, kind: type[T]) -> T | None:
     return None if json.get(name) is None else required(json, name, kind)
 
 

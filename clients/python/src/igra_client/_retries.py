@@ -6,7 +6,6 @@ from collections.abc import Callable, Iterator, Mapping, Sequence
 
 from ._errors import Refused, Unavailable
 from ._http import Failure
-from ._models import T
 
 _FIRST_PAUSE = 0.1
 _LONGEST_PAUSE = 3.0
@@ -35,7 +34,7 @@ class Deadline:
             pause = min(pause * 2, longest_pause)
 
 
-def survey(names: Sequence[str], ask: Callable[[str], T], needed: int, deadline: Deadline) -> Iterator[T]:
+def survey[T](names: Sequence[str], ask: Callable[[str], T], needed: int, deadline: Deadline) -> Iterator[T]:
     """Yields one result for each member that has one. It asks all of them, and repeats until `needed` have one."""
     pending, refusals = list(names), list[Refused]()
     failures: dict[str, Failure] = {}

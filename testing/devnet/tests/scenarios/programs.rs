@@ -20,7 +20,7 @@ async fn both_clients_pay_and_miss_nothing_when_they_and_a_member_are_killed() {
         start_guarded(World::prepare(World::node().await, Plan::default()).await).await;
     world.shell("cp docs/examples/clients/client.* .").await;
     let follow = commands(PAGE, "Follow the feed").trim().to_owned();
-    let follows = [follow.clone(), follow.replace("python3 client.py", "node client.mjs") + " 1"];
+    let follows = [follow.clone(), follow.replace("python3 client.py", "node client.mts") + " 1"];
     for _ in 0..2 {
         for section in ["Pay from Python", "Pay from TypeScript"] {
             world.shell(&(settings.clone() + &commands(PAGE, section))).await;
@@ -51,7 +51,7 @@ async fn both_clients_pay_and_miss_nothing_when_they_and_a_member_are_killed() {
     let expected = json!({"order/42+a&b": ["1250000000", "rent for May"], "invoice-43": ["300000000", "coffee"], "invoice-44": ["500000000", ""]});
     assert_eq!((json!(paid), world.coins_of_recipient().await.len()), (expected, 3));
     let refused = world
-        .command(&format!("{settings} node client.mjs pay invoice-44 $RECIPIENT 600000000"))
+        .command(&format!("{settings} node client.mts pay invoice-44 $RECIPIENT 600000000"))
         .output()
         .await
         .unwrap();
@@ -84,7 +84,7 @@ async fn clients_sign_the_vectors(world: &World) {
     fs::write(world.fleet.folder().join("vector.pem"), vectors["privateKey"].as_str().unwrap()).unwrap();
     for vector in vectors["vectors"].as_array().unwrap() {
         fs::write(world.fleet.folder().join("vector.json"), vector["request"].to_string()).unwrap();
-        for client in ["python3 client.py", "node client.mjs"] {
+        for client in ["python3 client.py", "node client.mts"] {
             let signed =
                 world.shell(&format!("KEY=vector.pem APPROVER=shop {client} sign < vector.json")).await;
             assert_eq!(
