@@ -9,7 +9,7 @@
 ARG BINARIES
 ARG PROGRAMS="igra-operator igra-signer igra"
 
-FROM docker.io/library/rust:1.95-bookworm AS sources
+FROM docker.io/library/rust:1.100-bookworm AS sources
 RUN apt-get update \
  && apt-get install --yes --no-install-recommends libclang-14-dev libprotobuf-dev protobuf-compiler \
  && rm -rf /var/lib/apt/lists/*

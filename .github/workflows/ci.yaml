@@ -25,7 +25,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 360
     container:
-      image: docker.io/library/rust:1.95-bookworm
+      image: docker.io/library/rust:1.100-bookworm
       # The scenarios make a network namespace and control groups.
       options: --privileged --cgroupns=host --volume /mnt/igra:/cache
     steps:
@@ -45,7 +45,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 360
     container:
-      image: docker.io/library/rust:1.95-bookworm
+      image: docker.io/library/rust:1.100-bookworm
       options: --privileged --cgroupns=host --volume /mnt/igra:/cache
     steps:
     - uses: actions/checkout@v5
@@ -65,7 +65,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 240
     container:
-      image: docker.io/library/rust:1.95-bookworm
+      image: docker.io/library/rust:1.100-bookworm
       options: --volume /mnt/igra:/cache
     steps:
     - uses: actions/checkout@v5
@@ -83,14 +83,16 @@ jobs:
       contents: write
       packages: write
     container:
-      image: docker.io/library/rust:1.95-bookworm
+      image: docker.io/library/rust:1.100-bookworm
       options: --privileged --cgroupns=host --volume /mnt/igra:/cache
     defaults:
       run: {shell: bash}
     steps:
     - uses: actions/checkout@v5
       with: {persist-credentials: false, fetch-depth: 0}
-    # This job can publish, so it runs nobody else's action. Without micromamba, Kubernetes is compiled.
+    # This job can publish, so it runs only GitHub's own actions. Without micromamba, Kubernetes is compiled.
+    - uses: actions/setup-node@v5
+      with: {node-version: 26, package-manager-cache: false}
     - name: Make the packages, and install Igra from them
       run: |
         git config --global --add safe.directory '*'

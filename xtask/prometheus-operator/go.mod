@@ -1,7 +1,7 @@
 // The Prometheus operator, for the scenario that tests the monitors and rules of the chart.
 module igra.dev/prometheus-operator
 
-go 1.26.0
+go 1.27.0
 
 tool github.com/prometheus-operator/prometheus-operator/cmd/operator
 

@@ -1,11 +1,8 @@
 //! Makes groups with `igra`, on a real API server: keys are made once, whatever happens.
 
-use std::{
-    env,
-    path::{Path, PathBuf},
-};
+use std::path::Path;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Result, ensure};
 use igra_crds::{GroupPolicy, SignerGroup};
 use k8s_openapi::api::core::v1::Secret;
 use kube::{Api, api::DeleteParams};
@@ -156,18 +153,11 @@ async fn succeeds(stage: &Stage, folder: &Path, arguments: &str) -> Result<Strin
 
 /// Runs `igra` in a folder that is also its user's home. Returns what it printed, or its error.
 async fn run(stage: &Stage, folder: &Path, arguments: &str) -> Result<Result<String, String>> {
-    let mut igra = Command::new(program()?);
+    let mut igra = Command::new(igra_test_kit::built::program("igra"));
     igra.args(arguments.split_whitespace())
         .current_dir(folder)
         .env("KUBECONFIG", stage.server.kubeconfig_file("admin"));
     let done = igra.env("IGRA_HOME", folder.join("home")).output().await?;
     let text = |bytes: Vec<u8>| String::from_utf8_lossy(&bytes).into_owned();
     Ok(if done.status.success() { Ok(text(done.stdout)) } else { Err(text(done.stderr)) })
-}
-
-/// The program in the folder where the workspace's build has put it: that of this test program, or the one above it.
-fn program() -> Result<PathBuf> {
-    let own = env::current_exe()?;
-    let found = own.ancestors().skip(1).take(2).map(|folder| folder.join("igra")).find(|file| file.is_file());
-    found.context("igra is not built: cargo build --workspace")
 }

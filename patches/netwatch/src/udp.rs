@@ -99,6 +99,10 @@ impl UdpSocket {
 }
 
 impl UdpSender {
+    pub fn max_transmit_segments(&self) -> NonZeroUsize {
+        self.socket.max_gso_segments()
+    }
+
     /// Hands the packet to the kernel as soon as it takes one.
     pub fn poll_send(
         mut self: Pin<&mut Self>,

@@ -1,7 +1,7 @@
 //! Finds the frozen files and today's programs.
 
 use std::{
-    env, fs,
+    fs,
     path::{Path, PathBuf},
     process::{Command, Stdio},
 };
@@ -35,9 +35,7 @@ pub fn value(file: &Path) -> Value {
 }
 
 pub fn program(name: &str) -> Command {
-    let file = env::current_exe().unwrap().parent().unwrap().with_file_name(name);
-    assert!(file.exists(), "{} is missing: run `cargo build --workspace`", file.display());
-    let mut command = Command::new(file);
+    let mut command = Command::new(igra_test_kit::built::program(name));
     command.stdin(Stdio::null());
     command
 }

@@ -15,6 +15,8 @@
 //! # }
 //! ```
 
+#![expect(clippy::redundant_field_names, reason = "derive-new generates them")]
+
 mod admin;
 mod audit;
 mod budgets;

@@ -5,7 +5,7 @@ use std::{fs, path::Path};
 use figment::{
     Error as FigmentError, Figment, Metadata, Profile, Provider,
     error::Kind,
-    providers::{Format, Yaml},
+    providers::Format,
     util::nest,
     value::{Dict, Map, Value},
 };
@@ -80,8 +80,8 @@ pub(crate) fn bytes(file: &Path) -> Result<Vec<u8>, ConfigError> {
 }
 
 fn problem(file: &Path, text: &str, error: FigmentError) -> Problem {
-    let variable =
-        error.metadata.as_ref().and_then(|layer| layer.name.strip_prefix(Variable::LAYER)).map(str::to_owned);
+    let mut layers = error.origins().iter().map(|origin| &origin.metadata.name);
+    let variable = layers.find_map(|name| name.strip_prefix(Variable::LAYER)).map(str::to_owned);
     let path = error.path.join(".");
     let (key, what) = match &error.kind {
         // The path of an unknown key includes the key. The path of a missing key ends one level above it.
@@ -225,6 +225,19 @@ fn key_of(error: &GroupError) -> &'static str {
 
 fn is_endpoint(endpoint: &str) -> bool {
     endpoint.strip_prefix("grpc://").is_some_and(|rest| rest.parse::<HostPort>().is_ok())
+}
+
+/// The file as a layer. Figment's own YAML reader would be a second one, with other rules than that of all other files.
+struct Yaml;
+
+impl Format for Yaml {
+    type Error = serde_yaml::Error;
+
+    const NAME: &'static str = "YAML";
+
+    fn from_str<T: DeserializeOwned>(text: &str) -> Result<T, Self::Error> {
+        serde_yaml::from_str(text)
+    }
 }
 
 /// One environment variable as a layer of its own, so that an error can name it.

@@ -47,7 +47,7 @@ pub(super) async fn with_requests(api: &Api, mut sessions: Vec<SessionView>) -> 
         for (session, asked) in sessions.iter_mut().filter(|it| it.source.is_none()).zip(asked) {
             let Some(asked) = asked else { continue };
             (session.source, session.id) = (Some(asked.source), asked.evidence.request_id());
-            session.memo = Some(asked.memo).filter(|_| session.payload == Some(asked.payment.payload));
+            session.memo = (session.payload == Some(asked.payment.payload)).then_some(asked.memo);
         }
     }
     sessions

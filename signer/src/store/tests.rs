@@ -335,7 +335,7 @@ const CHILD_FOLDER: &str = "IGRA_TEST_STORE_FOLDER";
 async fn child_that_promises_until_it_is_killed() {
     let Ok(folder) = std::env::var(CHILD_FOLDER) else { return };
     let store = Store::open(folder.as_ref(), &identity()).unwrap();
-    for number in 0u32.. {
+    for number in 0..u32::MAX {
         store
             .commit(vec![row(Family::Approval, &number.to_be_bytes(), Some(b"promise"), true)])
             .await

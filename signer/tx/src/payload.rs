@@ -93,8 +93,8 @@ fn tags_of(bytes: &[u8]) -> Option<BTreeSet<Tag>> {
 
 /// The parts of 32 bytes, if they are in ascending order.
 fn ascending(bytes: &[u8]) -> Option<impl Iterator<Item = [u8; 32]> + '_> {
-    let parts = || bytes.chunks_exact(32).filter_map(|part| part.try_into().ok());
-    parts().is_sorted_by(|a: &[u8; 32], b: &[u8; 32]| a < b).then(parts)
+    let parts = || bytes.as_chunks().0.iter().copied();
+    parts().is_sorted_by(|a: &[u8; 32], b| a < b).then(parts)
 }
 
 fn kind_byte(kind: ProposalKind) -> u8 {

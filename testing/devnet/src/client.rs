@@ -39,7 +39,7 @@ pub async fn run(options: ClientOptions, stop: impl Future<Output = ()>) {
     let work = async {
         let mut clock = interval(customer.options.every);
         let mut last = String::new();
-        for turn in 0.. {
+        for turn in 0..usize::MAX {
             clock.tick().await;
             let told = match customer.take_turn(turn).await {
                 Ok(told) => told,

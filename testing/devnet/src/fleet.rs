@@ -440,13 +440,13 @@ pub(crate) fn cpu_time(process: &str) -> Duration {
     TICK * ticks.sum::<u32>()
 }
 
-/// The igra-signer to run: the given one, or the one beside the running program (tests run one folder deeper).
+/// The igra-signer to run: the given one, or the one beside the running program (tests run four folders deeper).
 pub fn signer_binary(given: Option<PathBuf>) -> anyhow::Result<PathBuf> {
     if let Some(given) = given {
         return Ok(given);
     }
     let own = std::env::current_exe().context("could not find this program's folder")?;
-    let beside = own.ancestors().skip(1).take(2).map(|folder| folder.join("igra-signer"));
+    let beside = own.ancestors().skip(1).take(5).map(|folder| folder.join("igra-signer"));
     beside
         .into_iter()
         .find(|file| file.is_file())

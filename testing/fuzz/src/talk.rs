@@ -308,7 +308,7 @@ impl Talk<'_> {
             daa_score: self.tip,
             spends: proposal.outpoints().into_iter().collect(),
         };
-        let ended = Some(ended).filter(|_| from >= 128);
+        let ended = (from >= 128).then_some(ended);
         self.say(from, &Message::Final(FinalClaim { event, transaction, ended }));
         self.say(from, &Message::Hint(Hint { transaction }));
         Some(())

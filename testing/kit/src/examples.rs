@@ -1,15 +1,15 @@
 //! Runs an example, and compares what it prints with what its head says that it prints.
 
-use std::{env, fs, path::Path, process::Command};
+use std::{fs, path::Path, process::Command};
+
+use crate::built;
 
 /// The example in this file, which cargo has built along with the tests.
 pub fn prints_what_its_head_says(file: &Path) {
-    let folder = env::current_exe().expect("a test is a program").parent().expect("in a folder").to_owned();
     let name = file.file_stem().expect("an example has a name");
-    let program = folder.with_file_name("examples").join(name);
+    let program = built::program(&format!("examples/{}", name.display()));
 
-    let done = Command::new(&program).output();
-    let done = done.unwrap_or_else(|error| panic!("{}: {error}; cargo test builds it", program.display()));
+    let done = Command::new(program).output().expect("the example starts");
 
     let (printed, told) = (String::from_utf8_lossy(&done.stdout), String::from_utf8_lossy(&done.stderr));
     assert!(done.status.success(), "{name:?} failed\n{printed}{told}");

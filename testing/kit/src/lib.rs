@@ -1,5 +1,6 @@
 //! Code that the tests of several crates share.
 
+pub mod built;
 pub mod examples;
 pub mod imports;
 pub mod memory;

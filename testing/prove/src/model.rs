@@ -202,8 +202,7 @@ impl<'a> Model<'a> {
     fn settle(&mut self, state: &mut State) {
         let dead = self.rules.dead(state);
         let over = state.final_.each().fold(state.final_, |sum, x| sum | self.universe.excludes[x]);
-        for i in 0..self.honest() {
-            let member = &mut state.members[i];
+        for member in &mut state.members[..self.honest()] {
             member.promised = self.rules.forget_dead(member.promised, dead);
             member.approved = member.approved & !over;
             member.signed = member.signed & !over;

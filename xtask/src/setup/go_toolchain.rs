@@ -17,11 +17,11 @@ use crate::{
 };
 
 /// The oldest Go that compiles our modules.
-const NEEDED: (u32, u32) = (1, 26);
+const NEEDED: (u32, u32) = (1, 27);
 /// The oldest Go that can download a newer one by itself.
 const FETCHES: (u32, u32) = (1, 21);
 /// The Go version that is downloaded.
-const FETCHED: &str = "1.26.0";
+const FETCHED: &str = "1.27.0";
 
 /// A Go toolchain.
 pub struct Go {

@@ -84,7 +84,7 @@ impl Url {
 fn proxy_for(uri: &Uri) -> Result<Option<Intercept>, Cause> {
     let variable = |name: &str| env::var(name).or_else(|_| env::var(name.to_lowercase())).unwrap_or_default();
     let through =
-        |proxy: &str| Matcher::builder().https(proxy).no(variable("NO_PROXY")).build().intercept(uri);
+        |proxy: &str| Matcher::builder().https(proxy).no(variable("NO_PROXY")).build_lossy().intercept(uri);
     let proxy = variable("HTTPS_PROXY");
     // The matcher returns `None` both for a host in `NO_PROXY` and for a proxy URL that it cannot parse.
     if proxy.is_empty() || through("http://proxy").is_none() {

@@ -88,7 +88,7 @@ fn an_exit_leaves_no_coins_to_a_sweep_that_pauses() {
 
 /// A proposer that is short of memory, and its first of several transactions of this kind.
 fn begun(kind: ProposalKind) -> (Signer, Proposal) {
-    let successor = Some(recipient(9)).filter(|_| kind == ProposalKind::Migrate);
+    let successor = (kind == ProposalKind::Migrate).then(|| recipient(9));
     let mut signer =
         with_rules(0, InternalRules { successor: successor.clone(), ..InternalRules::default() });
     signer.wallet(Vec::new());
