@@ -84,7 +84,7 @@ class Client:
         self._timeout = timeout
 
     @classmethod
-    def from_file(cls, path: str | os.PathLike[str], **options: Any) -> "Client":
+    def from_file(cls, path: str | os.PathLike[str], **options: Any) -> Client:
         """Reads the connection file that `igra access create --out` writes. `options` override the file's arguments."""
         return cls(**(read_connection(path) | options))
 

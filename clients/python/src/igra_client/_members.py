@@ -136,11 +136,11 @@ class Members:
         first = self._in_order(None)[0]
         self._routes = sorted(self._routes, key=lambda route: route is first)
 
-    def fork(self) -> "Members":
+    def fork(self) -> Members:
         """The same members, in an order that other callers do not rotate."""
         return copy(self)
 
-    def shuffled(self) -> "Members":
+    def shuffled(self) -> Members:
         """The same members in a random order, whatever seed the application sets. A URL that has failed stays last."""
         fork, chance = self.fork(), SystemRandom()
         fork._routes = sorted(self._routes, key=lambda _: chance.random())

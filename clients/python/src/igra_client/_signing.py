@@ -26,7 +26,7 @@ class Approver:
     """Returns the 64-byte signature of a 32-byte hash."""
 
     @classmethod
-    def from_pem(cls, name: str, pem: bytes, password: bytes | None = None) -> "Approver":
+    def from_pem(cls, name: str, pem: bytes, password: bytes | None = None) -> Approver:
         """Reads the content of a file from `openssl genpkey -algorithm ed25519`."""
         try:
             key = load_pem_private_key(pem, password)
