@@ -58,7 +58,7 @@ impl<R: Rules> World<R> {
         self.repeat_requests(all_are_back + 1);
     }
 
-    /// Releases the members that wait for their history. A member says that only when its coins are swept.
+    /// Releases the members that wait for nothing but their history. Their coins are then swept.
     pub(crate) fn release_swept(&mut self) {
         if !self.total_loss.has_happened {
             return;
@@ -66,7 +66,7 @@ impl<R: Rules> World<R> {
         for member in self.members() {
             let quarantine =
                 self.signers[&member].coordinator.as_ref().and_then(|signer| signer.view().quarantine);
-            if quarantine.is_some_and(|quarantine| quarantine.missing.contains(&Missing::History)) {
+            if quarantine.is_some_and(|quarantine| quarantine.missing == [Missing::History]) {
                 self.repeat_stops(member);
                 self.input(
                     member,
