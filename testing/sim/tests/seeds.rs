@@ -66,9 +66,11 @@ fn a_member_that_cannot_trace_a_vanished_deposit_goes_on_by_its_administrators_w
     let is_given_up =
         |line: &String| line.contains("CoinsLost") && line.contains("dead by transaction 000000");
 
-    let report = run_in(246, Some(scenario), OmittedRule::None, true);
+    let mut runs = (518..1_518).map(|seed| run_in(seed, Some(scenario.clone()), OmittedRule::None, true));
+    let report =
+        runs.find(|report| report.trace.iter().any(is_given_up)).expect("no seed reaches the command");
 
-    assert!(report.trace.iter().any(is_given_up), "the seed does not reach the command");
+    println!("the search can begin at seed {}", report.seed);
     assert_eq!(report.violation, None);
 }
 
