@@ -21,6 +21,13 @@ pub fn shows_time(network: Network) -> bool {
     !matches!(network, Network::Simnet | Network::Devnet)
 }
 
+/// Whether a synced node's last block is older than this process, so that the node may lack a mark from before a revert.
+/// No synced node is as far behind as [`CORRECTED_BEYOND`], so a greater difference only shows a wrong clock.
+pub(super) fn predates_start(last_block: UnixSeconds, clock: UnixSeconds, running: Duration) -> bool {
+    let started = clock.0.saturating_sub(running.as_secs());
+    (1..=CORRECTED_BEYOND).contains(&started.saturating_sub(last_block.0))
+}
+
 /// Finds out whether the clock is wrong. A node that is behind shows an old block too. But then the difference changes,
 /// because the node catches up or falls further behind. The difference of a wrong clock stays the same.
 #[derive(Debug, Default)]
@@ -65,6 +72,18 @@ mod tests {
             found = check.compare(clock, last_block, start + Duration::from_secs(second));
         }
         found
+    }
+
+    #[test]
+    fn a_start_waits_as_long_as_the_node_lags_or_a_believable_clock_is_ahead() {
+        let wait = |lag: i64, ahead: i64| {
+            let at = |second: u64, offset| UnixSeconds((NOON + second).strict_add_signed(offset));
+            let waits = |it: &u64| predates_start(at(*it, -lag), at(*it, ahead), Duration::from_secs(*it));
+            (0..1_000).take_while(waits).count()
+        };
+
+        assert_eq!([0, 2, 300, 660].map(|lag| wait(lag, 0)), [0, 2, 300, 660]);
+        assert_eq!([-3_600, 20, 3_600].map(|ahead| wait(0, ahead)), [0, 20, 0]);
     }
 
     #[test]

@@ -50,7 +50,7 @@ pub enum NodeError {
         /// The field that is missing.
         field: &'static str,
     },
-    /// No node is configured, or the node is on another network or has no UTXO index. The value says which.
+    /// No node is configured, or the node cannot be used, for example on another network. The value says why.
     #[error("Kaspa node is not ready: {0}")]
     NotReady(&'static str),
     /// The date of this member's key is so far ahead that the signer does not read the chain yet.

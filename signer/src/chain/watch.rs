@@ -21,7 +21,7 @@ use super::{
     Beginning, Node, NodeError, NodeHealth, Refusal,
     accepted::{self, Advance},
     catch_up::CatchUp,
-    clock::{CORRECTED_BEYOND, ClockCheck, shows_time},
+    clock::{CORRECTED_BEYOND, ClockCheck, predates_start, shows_time},
     coins::Coins,
     metrics::HealthWriter,
     node_selection::NodeSelection,
@@ -43,6 +43,11 @@ const HANDOVER_QUIET: Duration = Duration::from_secs(8);
 /// How long a newly selected node stays active without the cursor block, so that it becomes clear whether it has
 /// another chain. Otherwise the previous node would keep advancing the cursor.
 const HANDOVER: Duration = Duration::from_secs(60);
+
+/// How long a node may need to reach the time of this start before that is an error.
+const START_QUIET: Duration = Duration::from_secs(30);
+const PREDATES_START: &str = "its last block is older than this signer's start: wait while it catches up, and \
+                              otherwise check this machine's clock";
 
 /// A busy network replaces its last few blocks all the time. If this many leave the virtual chain, that is a warning.
 const DEEP_REORGANISATION: usize = 30;
@@ -86,6 +91,8 @@ pub(super) struct Watch {
     progress: Progress,
     block_age: BlockAge,
     started: Instant,
+    /// Whether no node has shown a block from after `started` yet.
+    awaits_start: bool,
     /// The last timeout or lag, kept until a round succeeds: a slow or stalled node still reports itself synced.
     lasting_error: Option<NodeError>,
 }
@@ -148,6 +155,7 @@ impl Watch {
             progress: Progress::on(group.network()),
             block_age: BlockAge::default(),
             started: Instant::now(),
+            awaits_start: shows_time(group.network()),
             lasting_error: None,
         }
     }
@@ -264,7 +272,11 @@ impl Watch {
                     .note(connection.endpoint(), health.virtual_daa, asked)
                     .and_then(|()| self.block_age.note(made.0, asked_utc.0, asked))
                     .map_err(|lag| connection.lagging(lag))?;
-                if self.progress.awaits_block() {
+                self.awaits_start &= predates_start(made, asked_utc, asked);
+                if self.awaits_start && asked >= START_QUIET {
+                    return Err(NodeError::NotReady(PREDATES_START).into());
+                }
+                if self.awaits_start || self.progress.awaits_block() {
                     return Ok(next);
                 }
                 self.send_time(made).await?;
