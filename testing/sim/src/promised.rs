@@ -57,6 +57,12 @@ impl Promised {
         }
     }
 
+    /// Releases a member from the promises that its disk lacks, because nothing can remind it of them.
+    pub fn excuse(&mut self, member: MemberIndex, disk: &Disk) {
+        let kept: BTreeSet<ProposalId> = disk.approvals().map(|(proposal, _)| proposal).collect();
+        self.of.entry(member).or_default().retain(|(_, proposal)| kept.contains(proposal));
+    }
+
     /// Whether a promise uses a lost number again although enough members knew of the first one. Of any q − 1 others
     /// that said hello, one knew of it and would have told. An approval that is only sent again uses no number.
     pub fn repeats(&self, member: MemberIndex, approve: &Approve, members: usize, quorum: usize) -> bool {

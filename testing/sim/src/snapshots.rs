@@ -58,7 +58,12 @@ impl<R: Rules> World<R> {
         for (member, kept) in std::mem::take(&mut self.snapshots.kept) {
             self.hit(Fault::AllReverted, member);
             self.stop(member);
+            let has_mark = self.checks.stopped.holds_any(member);
             self.revert_disk(member, kept);
+            // Each quorum has a member with a mark, and that member approves no payment before its sweep.
+            if !has_mark {
+                self.checks.promised.excuse(member, &self.signers[&member].disk);
+            }
             self.soon(self.scenario.restart_ms, ScheduledEvent::Restart(member));
         }
         self.snapshots.watched_until = self.time + self.scenario.restart_ms + WATCHED_MS;

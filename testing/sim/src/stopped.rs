@@ -82,6 +82,10 @@ impl Stopped {
         binds
     }
 
+    pub(crate) fn holds_any(&self, member: MemberIndex) -> bool {
+        self.stops.values().any(|standing| standing.holders.contains(&member))
+    }
+
     pub(crate) fn went_back(&mut self, member: MemberIndex) {
         self.stops.values_mut().for_each(|standing| _ = standing.holders.remove(&member));
     }

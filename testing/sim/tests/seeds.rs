@@ -53,6 +53,11 @@ fn a_false_approval_does_not_make_a_restarted_member_forget_a_signed_transaction
     assert_eq!(run(516_075_781_495, OmittedRule::None, false).violation, None);
 }
 
+#[test]
+fn a_member_that_missed_the_halt_may_forget_an_approval_in_the_revert_of_all_volumes() {
+    assert_eq!(run(261_341_573_658, OmittedRule::None, false).violation, None);
+}
+
 /// The case is rare. Even with these faults, only about one seed in 100 reaches it.
 #[test]
 fn a_member_that_cannot_trace_a_vanished_deposit_goes_on_by_its_administrators_word() {
