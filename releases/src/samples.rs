@@ -173,6 +173,15 @@ fn later_kinds() -> Vec<Message> {
             ASKED_STOPS,
             vec![(EVENT, vec![Stop::of_command(StopKind::Cancel, "anna: twice", UnixSeconds(107))])],
         ))),
+        Message::MarkedHistory(from_fields((
+            History {
+                asked: AskHistory { from: 108, to: 109, after: None },
+                upto: None,
+                moved: false,
+                ended: Vec::new(),
+            },
+            vec![(EVENT, Sompi(110), Script::of_wallet(group().wallet()), "desk")],
+        ))),
     ]
 }
 

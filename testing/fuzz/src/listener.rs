@@ -262,6 +262,7 @@ impl Listener {
             | Message::AskRequestStops(_)
             | Message::RequestStops(_)
             | Message::PaidHistory(_)
+            | Message::MarkedHistory(_)
             | Message::Lapsed(_)
             | Message::FormerSources(_)
             | Message::Reopen(_)

@@ -134,6 +134,7 @@ impl Checks {
                 | Message::AskRequestStops(_)
                 | Message::RequestStops(_)
                 | Message::PaidHistory(_)
+                | Message::MarkedHistory(_)
                 | Message::Audit(_),
             ) => {}
             None => self.fail(format!("{member:?} sends a {kind:?} that does not read")),

@@ -28,6 +28,9 @@ impl<R: Rules> Coordinator<R> {
     }
 
     pub(crate) fn look_for_marks(&mut self, transaction: TransactionId, record: &ChainRecord) {
+        if record.by_group && tags_of(record).iter().any(|tag| number_of(tag).is_some()) {
+            self.marks.note_seen(record.daa_score, &mut self.out);
+        }
         if self.marks.note_accepted(transaction, tags_of(record), &self.setup, &mut self.out)
             && R::holds(Rule::Marks)
         {

@@ -83,6 +83,8 @@ pub enum Message {
     AskRequestStops(AskStops),
     /// A page of the requests whose cancels and vetoes the sender knows.
     RequestStops(RequestStopsMessage),
+    /// In place of a [`Self::PaidHistory`] or [`Self::History`] whose interval may contain a mark.
+    MarkedHistory(PaidHistory),
 }
 
 /// The approvals of held payments, vetoes and freezes that the sender has stored.
@@ -355,7 +357,7 @@ macro_rules! bodies {
 bodies! {
     Hello, Status, Announce, Propose, Approve, Refuse, Certificate, Partial, Final, Hint, Digest, Body,
     AskHistory, History, Health, Audit, Ability, Lapsed, FormerSources, Reopen, FirstPaid, Announces, Rulings,
-    Stops, AskStops, Withheld, PaidHistory, Mark, AskRequestStops, RequestStops
+    Stops, AskStops, Withheld, PaidHistory, Mark, AskRequestStops, RequestStops, MarkedHistory
 }
 
 /// A member's bit in a [`KnownProposal`].

@@ -68,6 +68,8 @@ pub enum MessageKind {
     AskRequestStops,
     /// The cancels and vetoes of past requests.
     RequestStops,
+    /// The same as [`Self::PaidHistory`], for an interval that may contain a mark.
+    MarkedHistory,
 }
 
 impl MessageKind {

@@ -59,6 +59,18 @@ impl Marks {
         }
     }
 
+    /// Notes that the chain has a mark of any member at this DAA score, or before it.
+    pub(crate) fn note_seen(&mut self, daa_score: u64, out: &mut Out) {
+        if self.record.last_seen < Some(daa_score) {
+            self.record.last_seen = Some(daa_score);
+            out.write(Row::mark(&self.record));
+        }
+    }
+
+    pub(crate) fn has_seen_since(&self, daa_score: u64) -> bool {
+        self.record.last_seen >= Some(daa_score)
+    }
+
     /// Notes the mark that a member asks for.
     pub(crate) fn ask(&mut self, member: MemberIndex, tag: Tag, now: Millis) {
         let new = Wish { tag, since: now, asked: now, carrier: None };

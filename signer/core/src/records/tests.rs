@@ -86,7 +86,7 @@ fn the_frozen_rows_of_stops_marks_and_copies_keep_their_meaning() {
     let of_request = vec![Stop::of_command(StopKind::Cancel, "mistake", first), veto];
     let rows = [
         Row::halt_stops(&halt),
-        Row::mark(&MarkRecord { number: 5, is_final: true, released: 5 }),
+        Row::mark(&MarkRecord { number: 5, is_final: true, released: 5, last_seen: Some(9) }),
         Row::copy(),
         Row::stops_read(2_000),
         Row::request_stops(&igra_tx::EventKey::from_bytes([0xee; 32]), &of_request),

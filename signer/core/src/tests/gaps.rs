@@ -73,7 +73,7 @@ fn histories_asked(step: &Step) -> Vec<(To, AskHistory)> {
 fn histories_told(step: &Step) -> Vec<History> {
     let sent = step.sent().into_iter().filter_map(|(_, message)| match message {
         Message::History(history) => Some(history),
-        Message::PaidHistory(paid) => Some(paid.page),
+        Message::PaidHistory(paid) | Message::MarkedHistory(paid) => Some(paid.page),
         _ => None,
     });
     sent.collect()
@@ -463,6 +463,35 @@ fn a_member_that_followed_the_chain_sends_the_history_to_a_member_with_a_gap_unt
 
     assert!(!is_open(&forgot), "{:?}", forgot.coordinator.gaps.list);
     assert_eq!([1, 2].map(|id| state(&forgot, &event(id))), [SessionState::Paid; 2]);
+}
+
+#[test]
+fn a_peers_history_does_not_end_the_hold_for_a_gap_that_may_hide_a_mark() {
+    let needs_confirmation = |mark_at: u64| {
+        let mut knows = Signer::new(1, Q2);
+        let mark = swept(&knows, igra_tx::Tag::from_bytes(*b"stopmark of the member that asks"));
+        knows.accept(1, mark_at, 400, &[&mark]);
+        knows.restart();
+        knows.take(Input::Chain(tip_at(500)));
+        let mut reverted = Signer::new(2, Q2);
+        reverted.take(Input::Chain(tip_at(150)));
+        reverted.restart_alone(StoreWarnings::default());
+        reverted.take(Input::PeerUp(knows.me));
+        let hello = Message::Hello(reverted.hello());
+        reverted.hear(knows.me.0, &hello);
+        let gap = ChainUpdate { gapless: false, since_birthday: false, restarted: true, ..tip_at(500) };
+        reverted.take(Input::Chain(ChainUpdate { cursor_daa: 350, ..gap }));
+
+        let asks = reverted.after(TIMING.catch_up.0);
+        for answer in carry(&reverted, &mut knows, &asks) {
+            carry(&knows, &mut reverted, &answer);
+        }
+
+        assert!(!is_open(&reverted), "{:?}", reverted.coordinator.gaps.list);
+        reverted.coordinator.view().quarantine.is_some_and(|it| it.needs_confirmation())
+    };
+
+    assert_eq!([100, 200].map(needs_confirmation), [false, true], "the gap begins at 120");
 }
 
 #[test]

@@ -113,7 +113,8 @@ pub enum QuarantineCause {
     OtherVolume,
     /// The database lacks writes that were synced to disk, as its own counter, another member or the chain shows.
     StoreBehind,
-    /// The Kaspa node did not show part of the chain, and no other member can report what the group paid in that part.
+    /// The Kaspa node did not show part of the chain, and no other member can report what the group paid in that part,
+    /// or that part may contain the mark of a stop.
     CoinsUnexplained,
 }
 

@@ -76,6 +76,7 @@ impl<R: Rules> Coordinator<R> {
             Message::AskHistory(asked) => self.on_ask_history(from, asked),
             Message::History(page) => self.on_history(from, page, Vec::new()),
             Message::PaidHistory(PaidHistory { page, payments }) => self.on_history(from, page, payments),
+            Message::MarkedHistory(history) => self.on_marked_history(from, history),
             Message::Stops(told) => self.on_stops(from, told),
             Message::AskStops(asked) => self.on_ask_stops(from, asked),
             Message::Mark(tag) => self.on_mark(from, Tag::from_bytes(tag)),

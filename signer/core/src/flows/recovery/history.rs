@@ -72,12 +72,29 @@ impl<R: Rules> Coordinator<R> {
                 break;
             }
         }
-        let message = match payments.is_empty() {
-            true => Message::History(page),
-            false => Message::PaidHistory(PaidHistory { page, payments }),
+        let message = if self.marks.has_seen_since(asked.from) && !self.peers.has_previous_release(&from) {
+            Message::MarkedHistory(PaidHistory { page, payments })
+        } else if payments.is_empty() {
+            Message::History(page)
+        } else {
+            Message::PaidHistory(PaidHistory { page, payments })
         };
         self.out.send(To::Member(from), &message);
         Ok(())
+    }
+
+    /// A mark in the gap may be this member's own, which its database has lost. No peer can tell whose it was.
+    pub(crate) fn on_marked_history(
+        &mut self,
+        from: MemberIndex,
+        history: PaidHistory,
+    ) -> Result<(), Ignored> {
+        let gap = self.facts().wanted_history().ok_or(Ignored::NotAsked)?;
+        self.marks.note_seen(gap.to, &mut self.out);
+        if R::holds(Rule::Marks) && self.gaps.holding_gap().is_some() {
+            self.enter_quarantine(QuarantineCause::CoinsUnexplained);
+        }
+        self.on_history(from, history.page, history.payments)
     }
 
     pub(crate) fn on_history(
