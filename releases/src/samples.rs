@@ -181,6 +181,7 @@ fn later_kinds() -> Vec<Message> {
                 ended: Vec::new(),
             },
             vec![(EVENT, Sompi(110), Script::of_wallet(group().wallet()), "desk")],
+            111_u64,
         ))),
     ]
 }

@@ -5,7 +5,7 @@ use igra_group::{ConfigDigest, MemberIndex};
 use igra_tx::{EventKey, Outpoint, ProposalId, ProposalKind, Signature, TransactionId};
 
 use super::{
-    history::{AskHistory, History, PaidHistory},
+    history::{AskHistory, History, MarkedHistory, PaidHistory},
     kind::MessageKind,
     stops::{AskStops, RequestStopsMessage, StopsMessage},
 };
@@ -84,7 +84,7 @@ pub enum Message {
     /// A page of the requests whose cancels and vetoes the sender knows.
     RequestStops(RequestStopsMessage),
     /// In place of a [`Self::PaidHistory`] or [`Self::History`] whose interval may contain a mark.
-    MarkedHistory(PaidHistory),
+    MarkedHistory(MarkedHistory),
 }
 
 /// The approvals of held payments, vetoes and freezes that the sender has stored.

@@ -60,6 +60,16 @@ pub struct PaidHistory {
     pub payments: Vec<PastPayment>,
 }
 
+/// A page of history whose interval may contain a mark.
+#[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+#[non_exhaustive]
+pub struct MarkedHistory {
+    /// The page.
+    pub history: PaidHistory,
+    /// The DAA score of the last mark that the sender has seen, or the end of its own last gap if that is later.
+    pub last_mark: u64,
+}
+
 /// A final payment, as far as spending limits need it.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 #[non_exhaustive]

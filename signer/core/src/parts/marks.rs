@@ -59,7 +59,7 @@ impl Marks {
         }
     }
 
-    /// Notes that the chain has a mark of any member at this DAA score, or before it.
+    /// Notes that the chain has a mark of any member at this DAA score.
     pub(crate) fn note_seen(&mut self, daa_score: u64, out: &mut Out) {
         if self.record.last_seen < Some(daa_score) {
             self.record.last_seen = Some(daa_score);
@@ -67,8 +67,8 @@ impl Marks {
         }
     }
 
-    pub(crate) fn has_seen_since(&self, daa_score: u64) -> bool {
-        self.record.last_seen >= Some(daa_score)
+    pub(crate) fn last_seen(&self) -> Option<u64> {
+        self.record.last_seen
     }
 
     /// Notes the mark that a member asks for.

@@ -20,7 +20,7 @@ pub(crate) struct MarkRecord {
     /// The highest number that this database can have put on the chain. A stop that comes after a rollback, but before the
     /// chain is read, does not raise it.
     pub released: u64,
-    /// The DAA score of the last mark of any member, or an upper bound. Peers with a gap before it cannot see that mark.
+    /// The DAA score of the last mark of any member. Peers with a gap before it cannot see that mark.
     pub last_seen: Option<u64>,
 }
 

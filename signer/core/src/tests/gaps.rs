@@ -73,7 +73,8 @@ fn histories_asked(step: &Step) -> Vec<(To, AskHistory)> {
 fn histories_told(step: &Step) -> Vec<History> {
     let sent = step.sent().into_iter().filter_map(|(_, message)| match message {
         Message::History(history) => Some(history),
-        Message::PaidHistory(paid) | Message::MarkedHistory(paid) => Some(paid.page),
+        Message::PaidHistory(paid) => Some(paid.page),
+        Message::MarkedHistory(marked) => Some(marked.history.page),
         _ => None,
     });
     sent.collect()
@@ -466,32 +467,62 @@ fn a_member_that_followed_the_chain_sends_the_history_to_a_member_with_a_gap_unt
 }
 
 #[test]
-fn a_peers_history_does_not_end_the_hold_for_a_gap_that_may_hide_a_mark() {
-    let needs_confirmation = |mark_at: u64| {
-        let mut knows = Signer::new(1, Q2);
-        let mark = swept(&knows, igra_tx::Tag::from_bytes(*b"stopmark of the member that asks"));
-        knows.accept(1, mark_at, 400, &[&mark]);
-        knows.restart();
-        knows.take(Input::Chain(tip_at(500)));
-        let mut reverted = Signer::new(2, Q2);
-        reverted.take(Input::Chain(tip_at(150)));
-        reverted.restart_alone(StoreWarnings::default());
-        reverted.take(Input::PeerUp(knows.me));
-        let hello = Message::Hello(reverted.hello());
-        reverted.hear(knows.me.0, &hello);
-        let gap = ChainUpdate { gapless: false, since_birthday: false, restarted: true, ..tip_at(500) };
-        reverted.take(Input::Chain(ChainUpdate { cursor_daa: 350, ..gap }));
-
-        let asks = reverted.after(TIMING.catch_up.0);
-        for answer in carry(&reverted, &mut knows, &asks) {
-            carry(&knows, &mut reverted, &answer);
-        }
-
-        assert!(!is_open(&reverted), "{:?}", reverted.coordinator.gaps.list);
-        reverted.coordinator.view().quarantine.is_some_and(|it| it.needs_confirmation())
+fn a_gap_that_may_hide_a_mark_needs_a_confirmation_although_a_peer_has_its_history() {
+    let nothing = |_: &mut Signer| {};
+    let confirmed_quarantine = |signer: &mut Signer| {
+        signer.restart_alone(StoreWarnings { backup: true, other_volume: false });
+        signer.greeted();
+        signer.take(Input::Chain(tip_at(150)));
+        signer.wallet_at(150, vec![Coin { daa_score: 1, ..coin(&signer.group, 10, 10) }]);
+        assert_eq!(signer.confirm_records().ignored(), None);
+        assert!(signer.coordinator.view().quarantine.is_some_and(|it| !it.needs_confirmation()));
+    };
+    let gap_filled_from_a_file = |signer: &mut Signer| {
+        signer.take(Input::Chain(gap_until(350)));
+        signer.take(Input::HistoryKnown { through: 350, reason: "anna: from a backup".to_owned() });
     };
 
-    assert_eq!([100, 200].map(needs_confirmation), [false, true], "the gap begins at 120");
+    assert!(!doubts_its_stops(nothing, reads_mark(100)), "the gap begins at 120");
+    assert!(doubts_its_stops(nothing, reads_mark(200)));
+    assert!(!doubts_its_stops(reads_mark(140), reads_mark(140)), "it has read that mark itself");
+    assert!(doubts_its_stops(reads_mark(140), reads_mark(200)));
+    assert!(doubts_its_stops(confirmed_quarantine, reads_mark(200)));
+    assert!(doubts_its_stops(nothing, gap_filled_from_a_file));
+}
+
+fn reads_mark(daa_score: u64) -> impl Fn(&mut Signer) {
+    move |signer| {
+        let mark = swept(signer, igra_tx::Tag::from_bytes(*b"stopmark of the member that asks"));
+        signer.accept(1, daa_score, daa_score.max(150), &[&mark]);
+    }
+}
+
+fn gap_until(cursor_daa: u64) -> ChainUpdate {
+    ChainUpdate { gapless: false, since_birthday: false, restarted: true, cursor_daa, ..tip_at(500) }
+}
+
+/// Reverts a member to DAA score 150, and lets a peer close its gap. The arguments say what each has done before.
+fn doubts_its_stops(before_snapshot: impl Fn(&mut Signer), at_peer: impl Fn(&mut Signer)) -> bool {
+    let mut peer = Signer::new(1, Q2);
+    at_peer(&mut peer);
+    peer.restart();
+    peer.take(Input::Chain(tip_at(500)));
+    let mut reverted = Signer::new(2, Q2);
+    reverted.take(Input::Chain(tip_at(150)));
+    before_snapshot(&mut reverted);
+    reverted.restart_alone(StoreWarnings::default());
+    reverted.take(Input::PeerUp(peer.me));
+    let hello = Message::Hello(reverted.hello());
+    reverted.hear(peer.me.0, &hello);
+    reverted.take(Input::Chain(gap_until(350)));
+
+    let asks = reverted.after(TIMING.catch_up.0);
+    for answer in carry(&reverted, &mut peer, &asks) {
+        carry(&peer, &mut reverted, &answer);
+    }
+
+    assert!(!is_open(&reverted), "{:?}", reverted.coordinator.gaps.list);
+    reverted.coordinator.view().quarantine.is_some_and(|it| it.needs_confirmation())
 }
 
 #[test]

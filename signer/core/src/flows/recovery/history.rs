@@ -72,12 +72,15 @@ impl<R: Rules> Coordinator<R> {
                 break;
             }
         }
-        let message = if self.marks.has_seen_since(asked.from) && !self.peers.has_previous_release(&from) {
-            Message::MarkedHistory(PaidHistory { page, payments })
-        } else if payments.is_empty() {
-            Message::History(page)
-        } else {
-            Message::PaidHistory(PaidHistory { page, payments })
+        let last_mark = self.marks.last_seen().max(self.gaps.list.end());
+        let message = match last_mark
+            .filter(|it| *it >= asked.from && !self.peers.has_previous_release(&from))
+        {
+            Some(last_mark) => {
+                Message::MarkedHistory(MarkedHistory { history: PaidHistory { page, payments }, last_mark })
+            }
+            None if payments.is_empty() => Message::History(page),
+            None => Message::PaidHistory(PaidHistory { page, payments }),
         };
         self.out.send(To::Member(from), &message);
         Ok(())
@@ -87,11 +90,15 @@ impl<R: Rules> Coordinator<R> {
     pub(crate) fn on_marked_history(
         &mut self,
         from: MemberIndex,
-        history: PaidHistory,
+        marked: MarkedHistory,
     ) -> Result<(), Ignored> {
+        let MarkedHistory { history, last_mark } = marked;
         let gap = self.facts().wanted_history().ok_or(Ignored::NotAsked)?;
-        self.marks.note_seen(gap.to, &mut self.out);
-        if R::holds(Rule::Marks) && self.gaps.holding_gap().is_some() {
+        // A gap begins at the last final point, so the member has read its first blocks.
+        let has_read_all = last_mark < gap.to && self.marks.last_seen() == Some(last_mark);
+        let trusts_stops =
+            self.readiness.prohibitions == Prohibitions::Kept && !self.readiness.is_recovering();
+        if R::holds(Rule::Marks) && self.facts().awaits_history() && trusts_stops && !has_read_all {
             self.enter_quarantine(QuarantineCause::CoinsUnexplained);
         }
         self.on_history(from, history.page, history.payments)
