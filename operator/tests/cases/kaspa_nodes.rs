@@ -7,7 +7,7 @@ use k8s_openapi::api::{
     policy::v1::PodDisruptionBudget,
 };
 use kube::{
-    Api,
+    Api, ResourceExt,
     api::{DeleteParams, ListParams, Patch, PatchParams, PostParams},
 };
 use serde_json::{from_value, json};
@@ -45,7 +45,7 @@ async fn revert(stage: &Stage) -> Result<()> {
     // The refusal names this way out.
     ground.api::<Pod>().delete("kaspad-1", &DeleteParams::default()).await?;
     set_ready(&ground, 1, OLD, true).await?;
-    await_pod(&ground, 2, OLD).await
+    await_pod(&ground, 2, OLD).await.map(drop)
 }
 
 async fn bad_image(stage: &Stage) -> Result<()> {
@@ -56,7 +56,7 @@ async fn bad_image(stage: &Stage) -> Result<()> {
 
     set_image(&ground, OLD).await?;
 
-    await_pod(&ground, 2, OLD).await
+    await_pod(&ground, 2, OLD).await.map(drop)
 }
 
 async fn users(stage: &Stage) -> Result<()> {
@@ -135,21 +135,25 @@ async fn set_image(ground: &Ground, image: &str) -> Result<()> {
     Ok(())
 }
 
-/// Waits for the pod with this image, and reports its readiness.
+/// Waits for the pod with this image, and reports its readiness. Like a kubelet, it follows a pod that is replaced.
 async fn set_ready(ground: &Ground, ordinal: u8, image: &str, is_ready: bool) -> Result<()> {
-    await_pod(ground, ordinal, image).await?;
-    let name = format!("kaspad-{ordinal}");
-    let created = ground.api::<Pod>().get(&name).await?.metadata.creation_timestamp;
     let status = if is_ready { "True" } else { "False" };
-    let ready = json!({"type": "Ready", "status": status, "lastTransitionTime": created});
-    ground.merge_status::<Pod>(&name, json!({"phase": "Running", "conditions": [ready]})).await.map(drop)
+    until(&format!("kaspad-{ordinal} to take its status"), async || {
+        let pod = await_pod(ground, ordinal, image).await?;
+        let ready =
+            json!({"type": "Ready", "status": status, "lastTransitionTime": pod.creation_timestamp()});
+        let report = json!({"phase": "Running", "conditions": [ready]});
+        Ok(ground.merge_status::<Pod>(&pod.name_any(), report).await.map(drop))
+    })
+    .await
 }
 
-async fn await_pod(ground: &Ground, ordinal: u8, image: &str) -> Result<()> {
+async fn await_pod(ground: &Ground, ordinal: u8, image: &str) -> Result<Pod> {
     let name = format!("kaspad-{ordinal}");
     until(&format!("{name} with the image {image}"), async || {
-        let pod = json!(ground.api::<Pod>().get_opt(&name).await?);
-        Ok(if pod["spec"]["containers"][0]["image"] == image { Ok(()) } else { Err(pod) })
+        let pod = ground.api::<Pod>().get_opt(&name).await?;
+        let seen = json!(pod);
+        Ok(pod.filter(|_| seen["spec"]["containers"][0]["image"] == image).ok_or(seen))
     })
     .await
 }

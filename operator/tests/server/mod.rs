@@ -137,6 +137,8 @@ impl Server {
                 ("leader-elect", "false".to_owned()),
                 ("secure-port", "0".to_owned()),
                 ("kube-api-qps", "200".to_owned()),
+                // It deletes a terminating pod without a node by name, and so may hit the pod's replacement.
+                ("controllers", "*,-pod-garbage-collector-controller".to_owned()),
             ],
         )
     }
