@@ -412,7 +412,7 @@ fn a_member_passes_on_the_history_that_it_received_unless_some_of_it_is_disputed
         let mut told = vec![ended(1, PAID)];
         told.extend(is_disputed.then(|| EndedEvent { daa_score: 0, ..ended(2, PAID) }));
         signer.take(ended_there(told));
-        signer.take(Input::HistoryKnown { through: HERE, reason: "from a backup".to_owned() });
+        signer.complete_history(HERE);
         signer.take(Input::Chain(tip_at(HERE + 100)));
 
         let pages = histories_told(&signer.hear(0, &Message::AskHistory(asked())));
@@ -469,25 +469,50 @@ fn a_member_that_followed_the_chain_sends_the_history_to_a_member_with_a_gap_unt
 #[test]
 fn a_gap_that_may_hide_a_mark_needs_a_confirmation_although_a_peer_has_its_history() {
     let nothing = |_: &mut Signer| {};
-    let confirmed_quarantine = |signer: &mut Signer| {
-        signer.restart_alone(StoreWarnings { backup: true, other_volume: false });
-        signer.greeted();
-        signer.take(Input::Chain(tip_at(150)));
-        signer.wallet_at(150, vec![Coin { daa_score: 1, ..coin(&signer.group, 10, 10) }]);
-        assert_eq!(signer.confirm_records().ignored(), None);
-        assert!(signer.coordinator.view().quarantine.is_some_and(|it| !it.needs_confirmation()));
-    };
     let gap_filled_from_a_file = |signer: &mut Signer| {
         signer.take(Input::Chain(gap_until(350)));
-        signer.take(Input::HistoryKnown { through: 350, reason: "anna: from a backup".to_owned() });
+        signer.complete_history(350);
     };
 
     assert!(!doubts_its_stops(nothing, reads_mark(100)), "the gap begins at 120");
     assert!(doubts_its_stops(nothing, reads_mark(200)));
     assert!(!doubts_its_stops(reads_mark(140), reads_mark(140)), "it has read that mark itself");
     assert!(doubts_its_stops(reads_mark(140), reads_mark(200)));
-    assert!(doubts_its_stops(confirmed_quarantine, reads_mark(200)));
     assert!(doubts_its_stops(nothing, gap_filled_from_a_file));
+}
+
+#[test]
+fn a_gap_needs_a_confirmation_if_no_peer_can_say_whether_it_hides_a_mark() {
+    let from_a_file = |signer: &mut Signer| {
+        let known = Input::HistoryKnown { through: 350, reason: "anna: from a backup".to_owned() };
+        assert_eq!(signer.take(known).ignored(), None);
+    };
+    let nothing: fn(&mut Signer) = |_| {};
+
+    for (before_snapshot, after_gap) in [
+        (nothing, from_a_file as fn(&mut Signer)),
+        (confirmed_quarantine, from_a_file),
+        (confirmed_quarantine, nothing),
+    ] {
+        let mut reverted = Signer::new(2, Q2);
+        reverted.take(Input::Chain(tip_at(150)));
+        before_snapshot(&mut reverted);
+        reverted.restart_alone(StoreWarnings::default());
+        reverted.take(Input::Chain(gap_until(350)));
+
+        after_gap(&mut reverted);
+
+        assert!(reverted.coordinator.view().quarantine.is_some_and(|it| it.needs_confirmation()));
+    }
+}
+
+fn confirmed_quarantine(signer: &mut Signer) {
+    signer.restart_alone(StoreWarnings { backup: true, other_volume: false });
+    signer.greeted();
+    signer.take(Input::Chain(tip_at(150)));
+    signer.wallet_at(150, vec![Coin { daa_score: 1, ..coin(&signer.group, 10, 10) }]);
+    assert_eq!(signer.confirm_records().ignored(), None);
+    assert!(signer.coordinator.view().quarantine.is_some_and(|it| !it.needs_confirmation()));
 }
 
 fn reads_mark(daa_score: u64) -> impl Fn(&mut Signer) {

@@ -313,7 +313,7 @@ fn an_administrator_can_declare_a_disputed_request_paid_even_if_it_is_unknown_he
 #[test]
 fn a_member_with_a_payment_in_doubt_does_not_report_that_nothing_was_paid() {
     let (mut signer, event, _) = without_its_change();
-    signer.take(Input::HistoryKnown { through: MONDAY, reason: "anna: all were down".to_owned() });
+    signer.complete_history(MONDAY);
     let ask = Message::AskHistory(the_gap(&signer));
 
     assert_eq!(signer.hear(0, &ask).ignored(), Some(Ignored::NotFollowed));
@@ -324,7 +324,7 @@ fn a_member_with_a_payment_in_doubt_does_not_report_that_nothing_was_paid() {
 #[test]
 fn a_member_that_has_just_restarted_does_not_report_that_nothing_was_paid() {
     let (mut signer, _, _) = without_its_change();
-    signer.take(Input::HistoryKnown { through: MONDAY, reason: "anna: all were down".to_owned() });
+    signer.complete_history(MONDAY);
     let ask = Message::AskHistory(the_gap(&signer));
 
     signer.restart();

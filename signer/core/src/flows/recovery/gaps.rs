@@ -19,8 +19,19 @@ impl<R: Rules> Coordinator<R> {
             return self.gaps.set_unread(Some(to), &mut self.out);
         }
         self.gaps.add_unsearched(from, to, &mut self.out);
-        if R::holds(Rule::GapDoubted) && self.readiness.quarantine.is_none() {
+        if self.readiness.quarantine.is_some() {
+            self.doubt_stops();
+        } else if R::holds(Rule::GapDoubted) {
             self.gaps.begin_hold(from, &mut self.out);
+        }
+    }
+
+    /// Enters quarantine, because an open gap may hide the mark of a stop that this database has lost.
+    pub(crate) fn doubt_stops(&mut self) {
+        let trusts_stops =
+            self.readiness.prohibitions == Prohibitions::Kept && !self.readiness.is_recovering();
+        if R::holds(Rule::Marks) && self.facts().awaits_history() && trusts_stops {
+            self.enter_quarantine(QuarantineCause::CoinsUnexplained);
         }
     }
 

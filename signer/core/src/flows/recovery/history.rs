@@ -96,10 +96,8 @@ impl<R: Rules> Coordinator<R> {
         let gap = self.facts().wanted_history().ok_or(Ignored::NotAsked)?;
         // A gap begins at the last final point, so the member has read its first blocks.
         let has_read_all = last_mark < gap.to && self.marks.last_seen() == Some(last_mark);
-        let trusts_stops =
-            self.readiness.prohibitions == Prohibitions::Kept && !self.readiness.is_recovering();
-        if R::holds(Rule::Marks) && self.facts().awaits_history() && trusts_stops && !has_read_all {
-            self.enter_quarantine(QuarantineCause::CoinsUnexplained);
+        if !has_read_all {
+            self.doubt_stops();
         }
         self.on_history(from, history.page, history.payments)
     }
@@ -225,6 +223,8 @@ impl<R: Rules> Coordinator<R> {
         }
         let about = format!("what this group paid up to DAA score {through}");
         self.intervene(InterventionKind::HistoryKnown, about, reason);
+        // A history file has no marks.
+        self.doubt_stops();
         self.close_gaps(0, through);
         Ok(())
     }

@@ -334,6 +334,13 @@ impl Signer {
         self.take(Input::ConfirmRecords { reason: "anna: nothing was forbidden".to_owned() })
     }
 
+    /// Declares the history of a gap complete, and ends the quarantine that follows.
+    pub(crate) fn complete_history(&mut self, through: u64) {
+        self.take(Input::HistoryKnown { through, reason: "anna: all were down".to_owned() });
+        let release = Input::ReleaseQuarantine { reason: "anna: the PVC is unchanged".to_owned() };
+        assert_eq!(self.take(release).ignored(), None);
+    }
+
     /// How many rows of spent payments the signer has read since its start.
     pub(crate) fn scanned_payments(&self) -> usize {
         self.disk.scanned_payments()
