@@ -144,14 +144,11 @@ impl Recovery<'_> {
             }
         };
         self.progress.wait(self.timeout.min(STARTS_WITHIN), starts).await?;
-        let hold = if about.before_move { Hold::AfterRecovery } else { Hold::AwaitsRepeatedCancels };
         // A restored PVC may remember the end of the same halt from an earlier recovery.
         let view = member.status("quarantine").await?;
-        if about.before_move || view.quarantine.is_some() || !hold.was_lifted_at(&view) {
-            if let Some(policy) = self.awaited_policy() {
-                policy.set(member).await?;
-            }
-            hold.set(member).await?;
+        if about.before_move || view.quarantine.is_some() || !Hold::AwaitsRepeatedCancels.was_lifted_at(&view)
+        {
+            self.hold(member).await?;
         }
         history.give_cancelled(member, &self.reason).await?;
         self.give_stops(member).await?;
@@ -160,6 +157,14 @@ impl Recovery<'_> {
         }
         self.progress.done(format!("{name} is running, and has the backup's cancels, vetoes and freezes"));
         Ok(())
+    }
+
+    async fn hold(&self, member: &PodExec) -> Result<()> {
+        if let Some(policy) = self.awaited_policy() {
+            policy.set(member).await?;
+        }
+        let is_before_move = self.plan.saved.about.before_move;
+        if is_before_move { Hold::AfterRecovery } else { Hold::AwaitsRepeatedCancels }.set(member).await
     }
 
     /// Fails unless the member then has every saved stop that is in force under its policy.
@@ -255,6 +260,8 @@ impl Recovery<'_> {
             if !member.status("quarantine").await?.needs_confirmation() {
                 return Ok(None);
             }
+            // It may have found its rollback only after `brief`.
+            self.hold(member).await?;
             let error = member.run(&["quarantine", "confirm", "--reason", &self.reason]).await.err();
             Ok(error.map(|error| format!("{} to confirm its database: {}", member.member, in_words(&error))))
         };
