@@ -1,8 +1,8 @@
 //! `igra-devnet faults` lets a 3-of-4 group pay while its signers and Kaspa nodes fail, and checks what it promises.
 //!
-//! `schedule` says which fault comes when, and `site` and `volumes` cause it. `client` pays, cancels and deposits meanwhile, and
-//! `stops` issues the planned cancels, vetoes, freezes and halts. `observe` reads the chain and the members, `checker` judges
-//! each of these views, and `feeds` compares the ledgers at the end.
+//! `schedule` and `timeline` say which fault comes when, and `site` and `volumes` cause it. `client` pays, cancels and
+//! deposits meanwhile, and `stops` issues the planned cancels, vetoes, freezes and halts. `observe` reads the chain and the
+//! members, `checker` judges each of these views, and `feeds` compares the ledgers at the end.
 
 mod audit;
 mod checker;
@@ -16,6 +16,7 @@ mod policy;
 mod schedule;
 mod site;
 mod stops;
+mod timeline;
 mod volumes;
 
 use std::{
@@ -34,6 +35,7 @@ use self::{
     schedule::{Change, Item, Kind, Schedule},
     site::Site,
     stops::Stops,
+    timeline::Timeline,
 };
 
 /// The time between two looks at the group.
@@ -49,7 +51,7 @@ pub struct FaultsPlan {
     /// Decides the faults, the stops, the client's requests and the miners' turns [default: a random one]
     #[arg(long, default_value_t = rand::random::<u32>().into(), hide_default_value = true)]
     seed: u64,
-    /// How long random faults come. Afterwards the run needs a few minutes to end.
+    /// How long random faults come. The run needs some minutes more for each revert, and to end.
     #[arg(long, default_value_t = 10, value_parser = clap::value_parser!(u64).range(1..=600))]
     minutes: u64,
     /// These faults and stops instead of random ones, as a run prints them: 20-80:stall:alpha,30-50:veto:beta+gamma:held
@@ -81,6 +83,7 @@ pub async fn run(plan: FaultsPlan, stop: impl Future<Output = ()>) -> anyhow::Re
         outcome = work => outcome,
         () = stop => Err(anyhow::anyhow!("the run was interrupted")),
     };
+    let reverts = site.volumes.reverts;
     let (blocks, stopped) = (site.dag.hub.daa_score().await?, site.stop().await);
     let report = json!({
         "seed": plan.seed,
@@ -91,6 +94,7 @@ pub async fn run(plan: FaultsPlan, stop: impl Future<Output = ()>) -> anyhow::Re
         "deposits": client.deposits.len(),
         "stops": schedule.stops.len(),
         "bindingStops": stops.succeeded,
+        "reverts": reverts,
         "longestWaitInBlocks": checker.longest_wait,
         "findings": checker.findings,
     });
@@ -107,16 +111,16 @@ async fn exercise(
     stops: &mut Stops,
     checker: &mut Checker,
 ) -> anyhow::Result<()> {
-    let (began, mut changes) = (Instant::now(), schedule.changes());
+    let (began, mut timeline) = (Instant::now(), Timeline::new(schedule));
     let (mut healed_at, mut shown, mut times) = (None, began, BlockTimes::new());
     let mut view = View::default();
     loop {
-        let second = began.elapsed().as_secs();
-        while let Some(change) = changes.pop_front_if(|change| change.second <= second) {
-            eprintln!("{second:>5} s  {change}");
-            cause(&change, site, client, &view).await?;
+        while let Some(change) = timeline.next_due(site, &view).await? {
+            eprintln!("{:>5} s  {change}", timeline.second());
+            cause(&change, site, client).await?;
         }
-        site.replace_next_disk(&view).await?;
+        let second = timeline.second();
+        site.replace_next_disk(&view, second).await?;
         for member in std::mem::take(&mut site.forgetful) {
             checker.forget(member);
             client.lose_sight_of(member);
@@ -130,9 +134,9 @@ async fn exercise(
         checker.judge(&view, &client.requests);
         checker.judge_stops(&view, &client.requests, &site.logs, stops);
         checker.judge_limits(&view, &client.requests, &times);
-        stops.step(site, &view, &mut client.requests).await?;
-        let is_busy = !changes.is_empty() || !stops.have_ended() || !site.volumes.to_replace.is_empty();
-        client.step(site, &view, is_busy).await?;
+        stops.step(site, &view, second, &mut client.requests).await?;
+        let is_busy = !timeline.has_ended() || !stops.have_ended() || !site.volumes.to_replace.is_empty();
+        client.step(site, &view, is_busy && !timeline.awaits_marks()).await?;
         if shown.elapsed() >= PROGRESS_EVERY {
             eprintln!("{second:>5} s  {view}; {client}");
             shown = Instant::now();
@@ -165,7 +169,7 @@ async fn exercise(
     }
 }
 
-async fn cause(change: &Change, site: &mut Site, client: &mut Client, view: &View) -> anyhow::Result<()> {
+async fn cause(change: &Change, site: &mut Site, client: &mut Client) -> anyhow::Result<()> {
     match change.kind {
         Kind::Copy if change.begins => {
             // The copies have this request too, and could sign it when its wait ends.
@@ -178,5 +182,5 @@ async fn cause(change: &Change, site: &mut Site, client: &mut Client, view: &Vie
         }
         _other => {}
     }
-    site.apply(change, view).await
+    site.apply(change).await
 }

@@ -4,6 +4,7 @@ use std::{
     fs,
     path::{Path, PathBuf},
     process::Command,
+    time::{Duration, Instant},
 };
 
 use anyhow::{Result, ensure};
@@ -55,7 +56,9 @@ const INCIDENTS: [(&str, &str, &str); 6] = [
 const PREVIOUS: &str = "3d0c8cc1";
 
 const SEED: &str = "1";
-const RANDOM_MINUTES: &str = "120";
+/// Enough for each kind of incident. On a much longer chain, the emptied nodes would take up most of a run.
+const MINUTES_PER_SEED: &str = "25";
+const EXPLORES_FOR: Duration = Duration::from_hours(2);
 
 pub fn check(bench: &Bench) -> Result<Report> {
     let devnet = optimised_devnet(bench)?;
@@ -89,8 +92,10 @@ pub fn check(bench: &Bench) -> Result<Report> {
 
 /// Runs new random faults, so it may fail on a commit that has passed before.
 pub fn explore(bench: &Bench) -> Result<Report> {
-    let (devnet, name) = (optimised_devnet(bench)?, "new-faults");
-    whole_output(bench, name, &mut faults(bench, &devnet, name, &["--minutes", RANDOM_MINUTES])?)?;
+    let (devnet, name, began) = (optimised_devnet(bench)?, "new-faults", Instant::now());
+    while began.elapsed() < EXPLORES_FOR {
+        whole_output(bench, name, &mut faults(bench, &devnet, name, &["--minutes", MINUTES_PER_SEED])?)?;
+    }
     Ok(Report::Passed)
 }
 

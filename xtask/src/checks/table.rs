@@ -97,7 +97,7 @@ pub const ROUNDS: &[(Tier, &[Step])] = &[
             check("rocksdb", "g++ compiles RocksDB in the Dockerfile's builder", dockerfile::rocksdb)
                 .under_root(),
             check("dockerfile", "the stages that compile", dockerfile::check).under_root(),
-            check("new-faults", "two hours of the same with a new seed", faults::explore)
+            check("new-faults", "two hours of the same with new seeds", faults::explore)
                 .after(Build::Programs),
         ],
     ),

@@ -5,6 +5,7 @@ mod stops;
 
 use std::{collections::BTreeMap, time::Duration};
 
+use igra_config::health::ChainRead;
 use serde::Serialize;
 
 use self::stops::StoredStops;
@@ -96,9 +97,10 @@ pub(super) struct Checker {
 #[derive(Clone, Copy)]
 struct NodeUser {
     daa_score: Option<u64>,
+    read: Option<ChainRead>,
     /// Its score changed, or it was not ready.
     moved: Duration,
-    /// It had a node, or none of its nodes worked.
+    /// It had a node, or read more of the chain, or none of its nodes worked.
     was_right: Duration,
     /// The first of its nodes that works, and since when it has not used that one.
     neglected: Option<(usize, Duration)>,
@@ -272,6 +274,7 @@ impl Checker {
         let (now, daa_score) = (view.time, health.daa_score);
         let user = self.users.entry(name).or_insert(NodeUser {
             daa_score,
+            read: None,
             moved: now,
             was_right: now,
             neglected: None,
@@ -283,7 +286,8 @@ impl Checker {
             user.moved = now;
         }
         let best = nodes.iter().copied().find(|node| view.node_works[*node]);
-        if health.has_node || best.is_none() {
+        let has_read_more = std::mem::replace(&mut user.read, health.read) < health.read;
+        if health.has_node || has_read_more || best.is_none() {
             user.was_right = now;
         }
         let neglected = best.filter(|best| health.node.is_some_and(|used| used != *best));
@@ -393,6 +397,21 @@ mod tests {
                 [judge(10), judge(100), judge(101)],
                 [(is_wrong, false), (is_wrong, false), (false, is_wrong)]
             );
+        }
+    }
+
+    #[test]
+    fn a_member_that_catches_up_uses_its_node_as_long_as_it_advances() {
+        for (last, is_found) in [(20, false), (10, true)] {
+            let (request, mut checker) = (Request::new(0, false, false), Checker::default());
+            for (second, percent) in [(10, 10), (100, last)] {
+                let mut view = view(second, &request, &[]);
+                let read = Some(ChainRead::of(percent, 100));
+                view.members[0] = Some(Health { read, ..Health::default() });
+                checker.judge(&view, &[]);
+            }
+
+            assert_eq!(checker.findings.iter().any(|it| it.promise == Promise::UsesWorkingNode), is_found);
         }
     }
 

@@ -47,7 +47,7 @@ impl Incident {
                 (vec![fault(20, 50, Kind::Revert, &all)], stop(22, 100, any, &all, Phase::Held))
             }
             Self::RevertOfSome => (
-                vec![fault(18, 48, Kind::Kill, one), fault(20, 45, Kind::Revert, &quorum[..2])],
+                vec![fault(16, 45, Kind::Revert, &quorum[..2]), fault(18, 48, Kind::Kill, one)],
                 stop(22, 90, local, quorum, Phase::Held),
             ),
             Self::Drill => (vec![fault(10, 60, Kind::Copy, some)], stop(40, 60, any, quorum, Phase::Sent)),

@@ -3,6 +3,7 @@
 use std::{collections::BTreeMap, fmt, time::Duration};
 
 use futures::future::join_all;
+use igra_config::health::ChainRead;
 use serde_json::Value;
 
 use super::{
@@ -45,6 +46,8 @@ pub(super) struct Health {
     /// The messages of the checks that fail.
     pub failures: Vec<String>,
     pub has_node: bool,
+    /// How much of the chain a signer has read, while it catches up.
+    pub read: Option<ChainRead>,
     pub is_halted: bool,
     pub is_quarantined: bool,
     /// That of the node that it uses. Only signers show it.
@@ -165,6 +168,7 @@ async fn forwarder(site: &Site) -> Option<Health> {
     Some(Health {
         failures: Vec::from_iter((status != 200).then_some(cause)),
         has_node: forwarder.metric(r#"trouble{kind="node"}"#).await? == 0.0,
+        read: None,
         is_halted: false,
         is_quarantined: false,
         daa_score: None,
@@ -187,6 +191,7 @@ impl Health {
         Some(Self {
             failures: failed.map(|check| check["message"].to_string()).collect(),
             has_node: node["status"] != "fail",
+            read: node["message"].as_str().and_then(ChainRead::in_message),
             is_halted: fails("alarm"),
             is_quarantined: fails("quarantine"),
             daa_score: node["details"]["virtualDaa"].as_u64(),

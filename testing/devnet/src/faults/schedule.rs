@@ -299,10 +299,10 @@ mod tests {
     }
 
     #[test]
-    fn an_hour_has_every_kind_of_incident() {
+    fn a_run_of_25_minutes_has_every_kind_of_incident() {
         for seed in 0..20 {
             let kinds =
-                Vec::from_iter(Schedule::random(seed, 3_600).faults.into_iter().map(|fault| fault.kind));
+                Vec::from_iter(Schedule::random(seed, 1_500).faults.into_iter().map(|fault| fault.kind));
 
             let mut special = Kind::VARIANTS.iter().filter(|kind| !OUTAGES.contains(kind));
             assert!(special.all(|kind| kinds.contains(kind)), "{kinds:?}");

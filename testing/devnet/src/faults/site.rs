@@ -8,7 +8,6 @@ use igra_group::{Depths, SOMPI_PER_KAS, Sompi};
 
 use super::{
     audit::AuditLog,
-    observe::View,
     policy::{self, DAILY_LIMIT, GUARDIAN},
     schedule::{Change, Kind, MEMBERS},
     volumes::Volumes,
@@ -103,12 +102,12 @@ impl Site {
         self.fleet.await_coins(1, READY_WITHIN).await
     }
 
-    /// Begins or ends a fault. `view` is the last one.
-    pub(super) async fn apply(&mut self, change: &Change, view: &View) -> anyhow::Result<()> {
+    /// Begins or ends a fault.
+    pub(super) async fn apply(&mut self, change: &Change) -> anyhow::Result<()> {
         let Change { kind, ref members, begins, .. } = *change;
         match kind {
             Kind::Revert if begins => self.take_snapshots(members)?,
-            Kind::Revert => self.revert(members, view).await?,
+            Kind::Revert => self.revert(members).await?,
             Kind::Copy if begins => {
                 let running = Vec::from_iter(members.iter().copied().filter(|member| {
                     self.responds(*member) && !self.volumes.recovering.contains_key(member)

@@ -89,9 +89,9 @@ impl Stops {
         &mut self,
         site: &Site,
         view: &View,
+        second: u64,
         requests: &mut Vec<Request>,
     ) -> anyhow::Result<()> {
-        let second = view.time.as_secs();
         self.follow(site, view, requests);
         while let Some(plan) = self.planned.pop_front_if(|plan| plan.from <= second) {
             let begun = Begun::new(plan, self.begun.len(), requests);

@@ -21,6 +21,8 @@ pub(super) struct Volumes {
     /// The members that are still to get a new disk.
     pub to_replace: VecDeque<usize>,
     pub copies: Vec<Signer>,
+    /// How often volumes were reverted.
+    pub reverts: usize,
     snapshots: BTreeMap<usize, TempDir>,
 }
 
@@ -46,19 +48,26 @@ impl Site {
         Ok(())
     }
 
-    /// A stop outlasts this only if it has its mark, and if the members' nodes show that mark.
-    pub(super) async fn revert(&mut self, members: &[usize], view: &View) -> anyhow::Result<()> {
-        let snapshots =
-            Vec::from_iter(members.iter().filter_map(|member| self.volumes.snapshots.remove_entry(member)));
-        let mut is_marked = self.volumes.recovering.is_empty() && !view.node_works.contains(&false);
-        for (member, _) in &snapshots {
+    /// Whether all members have their records, and all nodes work.
+    pub(super) fn is_calm(&self, view: &View) -> bool {
+        let Volumes { recovering, to_replace, .. } = &self.volumes;
+        recovering.is_empty() && to_replace.is_empty() && !view.node_works.contains(&false)
+    }
+
+    /// A stop outlasts a revert only if it has its mark, and if the members' nodes show that mark.
+    pub(super) async fn may_revert(&self, members: &[usize], view: &View) -> bool {
+        let mut is_marked = self.is_calm(view);
+        for member in members.iter().filter(|member| self.volumes.snapshots.contains_key(member)) {
             let group = self.fleet.signers[*member].api.group().await;
             is_marked &= group.is_ok_and(|it| it.status.is_success() && it.body["hasUnmarkedStop"] != true);
         }
-        if !is_marked {
-            eprintln!("         nothing is reverted, because a stop has no mark or another fault lasts");
-            return Ok(());
-        }
+        is_marked
+    }
+
+    pub(super) async fn revert(&mut self, members: &[usize]) -> anyhow::Result<()> {
+        let snapshots =
+            Vec::from_iter(members.iter().filter_map(|member| self.volumes.snapshots.remove_entry(member)));
+        self.volumes.reverts += 1;
         for (member, snapshot) in &snapshots {
             let signer = &mut self.fleet.signers[*member];
             signer.kill().await?;
@@ -69,11 +78,11 @@ impl Site {
         snapshots.iter().try_for_each(|(member, _)| self.fleet.signers[*member].start())
     }
 
-    pub(super) async fn replace_next_disk(&mut self, view: &View) -> anyhow::Result<()> {
-        let is_calm = self.volumes.recovering.is_empty() && view.members.iter().all(Option::is_some);
-        let is_due = is_calm && (0..MEMBERS.len()).all(|member| self.responds(member));
+    pub(super) async fn replace_next_disk(&mut self, view: &View, second: u64) -> anyhow::Result<()> {
+        let are_all_up = self.volumes.recovering.is_empty() && view.members.iter().all(Option::is_some);
+        let is_due = are_all_up && (0..MEMBERS.len()).all(|member| self.responds(member));
         let Some(member) = self.volumes.to_replace.pop_front_if(|_| is_due) else { return Ok(()) };
-        eprintln!("{:>5} s  {} gets a new disk", view.time.as_secs(), MEMBERS[member]);
+        eprintln!("{second:>5} s  {} gets a new disk", MEMBERS[member]);
         self.lose_disk(member).await?;
         self.fleet.signers[member].start()
     }
