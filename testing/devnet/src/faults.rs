@@ -115,7 +115,7 @@ async fn exercise(
     let (mut healed_at, mut shown, mut times) = (None, began, BlockTimes::new());
     let mut view = View::default();
     loop {
-        while let Some(change) = timeline.next_due(site, &view).await? {
+        while let Some(change) = timeline.next_due(site, &view, client).await? {
             eprintln!("{:>5} s  {change}", timeline.second());
             cause(&change, site, client).await?;
         }
@@ -136,7 +136,7 @@ async fn exercise(
         checker.judge_limits(&view, &client.requests, &times);
         stops.step(site, &view, second, &mut client.requests).await?;
         let is_busy = !timeline.has_ended() || !stops.have_ended() || !site.volumes.to_replace.is_empty();
-        client.step(site, &view, is_busy && !timeline.awaits_marks()).await?;
+        client.step(site, &view, is_busy && !timeline.is_paused()).await?;
         if shown.elapsed() >= PROGRESS_EVERY {
             eprintln!("{second:>5} s  {view}; {client}");
             shown = Instant::now();

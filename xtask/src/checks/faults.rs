@@ -47,7 +47,7 @@ const INCIDENTS: [(&str, &str, &str); 6] = [
     ),
     (
         "revert-some",
-        "18-48:kill:delta,20-45:revert:beta+gamma,22-90:cancel:alpha+beta+gamma:held",
+        "16-45:revert:beta+gamma,18-48:kill:delta,22-90:halt:alpha+beta+gamma:held",
         "stop-holds",
     ),
     ("drill", "10-60:copy:alpha+beta+gamma+delta", "copy-does-nothing"),

@@ -63,8 +63,8 @@ impl Client {
 
     /// Repeats what is necessary. While `is_busy`, it may also begin something new.
     pub(super) async fn step(&mut self, site: &Site, view: &View, is_busy: bool) -> anyhow::Result<()> {
-        // A copy that saw the group pay would enter quarantine for that reason alone.
-        if is_busy && site.volumes.copies.is_empty() {
+        // A copy or a snapshot that saw the group pay would enter quarantine for that reason alone.
+        if is_busy && site.volumes.copies.is_empty() && site.volumes.snapshots.is_empty() {
             self.begin_something(site).await?;
         }
         let running = view.members.iter().enumerate().filter(|(_, member)| member.is_some());
@@ -89,6 +89,11 @@ impl Client {
         for request in self.requests.iter_mut().filter(|it| !it.is_withheld && !it.is_stopped) {
             (request.has_partials[member], request.was_signed) = (true, true);
         }
+    }
+
+    /// Whether the chain lacks the payment or void of a request.
+    pub(super) fn awaits_transaction(&self) -> bool {
+        self.requests.iter().any(|request| request.states.iter().all(|state| *state < State::Accepted))
     }
 
     /// What keeps the run from ending.

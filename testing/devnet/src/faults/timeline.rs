@@ -1,4 +1,4 @@
-//! Says which change of the schedule is due. The schedule stands still while a revert waits for the group.
+//! Says which change of the schedule is due. The schedule stands still while a snapshot, revert or copy waits for the group.
 
 use std::{
     collections::VecDeque,
@@ -8,6 +8,7 @@ use std::{
 use anyhow::ensure;
 
 use super::{
+    client::Client,
     observe::View,
     schedule::{Change, Kind, Schedule},
     site::Site,
@@ -36,17 +37,21 @@ impl Timeline {
         self.changes.is_empty()
     }
 
-    /// Whether a revert waits for marks, so that each new cancel would delay it.
-    pub(super) fn awaits_marks(&self) -> bool {
-        self.paused_since.is_some() && self.changes.front().is_some_and(|change| !change.begins)
+    pub(super) fn is_paused(&self) -> bool {
+        self.paused_since.is_some()
     }
 
-    pub(super) async fn next_due(&mut self, site: &Site, view: &View) -> anyhow::Result<Option<Change>> {
+    pub(super) async fn next_due(
+        &mut self,
+        site: &Site,
+        view: &View,
+        client: &Client,
+    ) -> anyhow::Result<Option<Change>> {
         let Some(change) = self.changes.front().filter(|change| change.second <= self.second()) else {
             return Ok(None);
         };
         let must_wait = match change.kind {
-            Kind::Revert if change.begins => !site.is_calm(view),
+            Kind::Revert | Kind::Copy if change.begins => !site.is_calm(view) || client.awaits_transaction(),
             Kind::Revert => !site.may_revert(&change.members, view).await,
             _ => false,
         };
@@ -56,9 +61,8 @@ impl Timeline {
         }
         ensure!(
             self.paused_since.get_or_insert_with(Instant::now).elapsed() < LONGEST_PAUSE,
-            "the revert at {} s has waited in vain for members to recover, for nodes to work, or for marks. \
-             With --faults, end the faults that prevent this before it",
-            change.second
+            "\"{change}\" has waited in vain for members, nodes, payments or marks. With --faults, end the \
+             other faults before it"
         );
         self.origin = Instant::now() - Duration::from_secs(change.second);
         Ok(None)

@@ -23,7 +23,7 @@ pub(super) struct Volumes {
     pub copies: Vec<Signer>,
     /// How often volumes were reverted.
     pub reverts: usize,
-    snapshots: BTreeMap<usize, TempDir>,
+    pub snapshots: BTreeMap<usize, TempDir>,
 }
 
 impl Site {
