@@ -5,7 +5,7 @@ use igra_tx::{ProposalKind, TransactionId};
 use super::*;
 use crate::{
     AuditEntry, AuditFact, Incomplete, Intervention, InterventionKind, Missing, Step, StoreWarnings,
-    messages::{AskHistory, EndedEvent, History},
+    messages::{AskHistory, EndedEvent, Hello, History},
     records::{Gap, GapList, GapState},
     tests::kit::{TIMING, ended_there},
 };
@@ -493,6 +493,7 @@ fn a_gap_needs_a_confirmation_if_no_peer_can_say_whether_it_hides_a_mark() {
         (nothing, from_a_file as fn(&mut Signer)),
         (confirmed_quarantine, from_a_file),
         (confirmed_quarantine, nothing),
+        (imported_wallet, from_a_file),
     ] {
         let mut reverted = Signer::new(2, Q2);
         reverted.take(Input::Chain(tip_at(150)));
@@ -501,9 +502,37 @@ fn a_gap_needs_a_confirmation_if_no_peer_can_say_whether_it_hides_a_mark() {
         reverted.take(Input::Chain(gap_until(350)));
 
         after_gap(&mut reverted);
+        let in_quarantine = Hello { tag: Some([7; 32]), ..reverted.hello() };
+        reverted.hear(0, &Message::Hello(in_quarantine));
 
         assert!(reverted.coordinator.view().quarantine.is_some_and(|it| it.needs_confirmation()));
     }
+}
+
+#[test]
+fn a_history_file_cancels_no_confirmation_that_came_after_the_gap() {
+    for restarts in [false, true] {
+        let mut signer = Signer::new(2, Q2);
+        imported_wallet(&mut signer);
+        assert_eq!(signer.confirm_records().ignored(), None);
+        if restarts {
+            signer.restart_alone(StoreWarnings::default());
+        }
+
+        let known = Input::HistoryKnown { through: 150, reason: "anna: from a file".to_owned() };
+        assert_eq!(signer.take(known).ignored(), None);
+
+        assert!(signer.coordinator.view().quarantine.is_some_and(|it| !it.needs_confirmation()));
+    }
+}
+
+/// Gives the signer a new database, and a wallet that is older than the Kaspa node's blocks.
+fn imported_wallet(signer: &mut Signer) {
+    signer.rows.clear();
+    signer.restart();
+    signer.take(Input::Chain(ChainUpdate { gapless: false, since_birthday: false, ..tip_at(150) }));
+    signer.wallet_at(150, vec![Coin { daa_score: 1, ..coin(&signer.group, 10, 10) }]);
+    assert!(is_open(signer));
 }
 
 fn confirmed_quarantine(signer: &mut Signer) {

@@ -19,18 +19,20 @@ impl<R: Rules> Coordinator<R> {
             return self.gaps.set_unread(Some(to), &mut self.out);
         }
         self.gaps.add_unsearched(from, to, &mut self.out);
-        if self.readiness.quarantine.is_some() {
-            self.doubt_stops();
-        } else if R::holds(Rule::GapDoubted) {
-            self.gaps.begin_hold(from, &mut self.out);
+        if self.readiness.quarantine.is_none() {
+            if R::holds(Rule::GapDoubted) {
+                self.gaps.begin_hold(from, &mut self.out);
+            }
+        } else if R::holds(Rule::Marks) && !self.readiness.is_recovering() {
+            // The database may be a snapshot from this quarantine, and the gap may hide the mark of a later stop.
+            self.enter_quarantine(QuarantineCause::CoinsUnexplained);
         }
     }
 
-    /// Enters quarantine, because an open gap may hide the mark of a stop that this database has lost.
+    /// Enters quarantine, because a gap may hide the mark of a stop that this database has lost. A member in
+    /// quarantine has doubted its stops when the gap began.
     pub(crate) fn doubt_stops(&mut self) {
-        let trusts_stops =
-            self.readiness.prohibitions == Prohibitions::Kept && !self.readiness.is_recovering();
-        if R::holds(Rule::Marks) && self.facts().awaits_history() && trusts_stops {
+        if R::holds(Rule::Marks) && self.facts().awaits_history() && self.readiness.quarantine.is_none() {
             self.enter_quarantine(QuarantineCause::CoinsUnexplained);
         }
     }
