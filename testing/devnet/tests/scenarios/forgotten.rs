@@ -80,6 +80,7 @@ async fn a_wallet_that_its_owners_used_long_before_they_had_signers_pays() {
 
     world.fleet.start_signers().unwrap();
     world.complete_history().await;
+    world.ready().await;
     let paid = world.pay("one", 0).await;
 
     world.paid_once(&[by_hand, paid]).await;
@@ -185,6 +186,7 @@ async fn a_payment_accepted_before_all_members_were_away_longer_than_the_node_re
 
     all_away(&mut world).await;
 
+    world.ready().await;
     for signer in EVERYBODY {
         assert_eq!(world.paid_at("one", signer).await, payment, "at {signer}");
     }
@@ -199,6 +201,7 @@ async fn a_payment_accepted_while_all_members_were_away_longer_than_the_node_rem
     let mut world = World::start_on(forgetful().await, Plan::default()).await;
     let payment = submitted_and_then_accepted_unseen(&mut world).await;
 
+    world.ready().await;
     assert_eq!(world.paid_at("one", 0).await, payment);
 
     let afterwards = world.pay("two", 0).await;
@@ -213,6 +216,9 @@ async fn a_payment_that_left_no_change_while_all_members_were_away_counts_on_an_
     let coins = vec![Sompi(AMOUNT.0 + 1_000_000)];
     let mut world = World::start_on(forgetful().await, Plan { coins, ..Plan::default() }).await;
     let payment = submitted_and_then_accepted_unseen(&mut world).await;
+    // The quarantine needs a UTXO to sweep.
+    world.fund(&[FUNDS]).await;
+    world.ready().await;
     world.until("one", 0, |view| view["explanation"]["reason"] == "maybe_paid").await;
 
     let event = World::key("one");
@@ -239,7 +245,7 @@ async fn submitted_and_then_accepted_unseen(world: &mut World) -> String {
     payment
 }
 
-/// No member runs until the node has forgotten all that it knows now.
+/// No member runs until the node has forgotten all that it knows now. The administrator then follows the runbook.
 async fn all_away(world: &mut World) {
     for signer in EVERYBODY {
         world.fleet.signers[signer].kill().await.unwrap();
@@ -247,6 +253,9 @@ async fn all_away(world: &mut World) {
     world.forget().await;
     world.fleet.start_signers().unwrap();
     world.complete_history().await;
+    for signer in EVERYBODY {
+        world.confirm_records(signer).await;
+    }
 }
 
 /// Replaces the group by a new one, and moves the coins and the history there.

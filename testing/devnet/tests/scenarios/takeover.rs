@@ -21,6 +21,7 @@ async fn a_group_with_encrypted_keys_pays_from_a_kaspawallet_multisig() {
     world.fleet.start_signers().unwrap();
     world.until_group(0, |view| view["quarantine"]["causes"][0] == "store_empty").await;
     world.complete_history().await;
+    world.ready().await;
     let transaction = world.pay("first", 0).await;
 
     world.paid_once(std::slice::from_ref(&transaction)).await;

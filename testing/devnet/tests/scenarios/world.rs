@@ -310,7 +310,7 @@ impl World {
         self.fleet.signers[signer].command(&confirm).await.unwrap();
     }
 
-    /// Tells each member that the group paid nothing in the time that no node shows, and waits until all are ready.
+    /// Tells each member that the group paid nothing in the time that no node shows.
     pub async fn complete_history(&self) {
         for signer in 0..self.fleet.signers.len() {
             self.until_group(signer, |group| group["history"]["decided"] == true).await;
@@ -318,7 +318,6 @@ impl World {
         for signer in &self.fleet.signers {
             signer.command(&["predecessor", "complete", "--reason", "no signer ran"]).await.unwrap();
         }
-        self.ready().await;
     }
 
     /// `--url` for each signer.
