@@ -68,6 +68,13 @@ impl Node {
         child.kill().await.context("could not stop the node")
     }
 
+    /// Pauses the node's process, or lets it continue. A paused node keeps its ports open, and responds to nothing.
+    pub async fn set_paused(&self, is_paused: bool) -> Result<()> {
+        let id = self.child.as_ref().and_then(Child::id).context("the node does not run")?;
+        let signal = if is_paused { "STOP" } else { "CONT" };
+        process::output(Command::new("sh").arg("-c").arg(format!("kill -{signal} {id}"))).await.map(drop)
+    }
+
     /// Starts the node with the same data and port as before.
     pub async fn resume(&mut self) -> Result<()> {
         let mut command = Command::new(&self.environment.devnet);
