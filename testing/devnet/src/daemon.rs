@@ -12,10 +12,10 @@ use std::{
 };
 
 use anyhow::{Context, anyhow, bail};
+use futures::future::try_join_all;
 use kaspa_consensus_core::{
     block::Block,
     config::params::{BlockrateParams, SIMNET_PARAMS},
-    header::Header,
 };
 use kaspa_consensusmanager::ConsensusManager;
 use kaspa_core::{core::Core, signals::Shutdown};
@@ -88,8 +88,8 @@ impl Daemon {
         &self.rpc
     }
 
-    /// Gives the node a header without its block, which its interface does not allow.
-    pub(crate) async fn insert_header(&self, header: Header) -> anyhow::Result<()> {
+    /// Lets the node validate many blocks or bare headers at once, as in a download. Parents must come first.
+    pub(crate) async fn insert(&self, blocks: Vec<Block>) -> anyhow::Result<()> {
         let manager = self.core.find(ConsensusManager::IDENT).context("kaspad has no consensus")?;
         let manager = manager
             .into_any_arc()
@@ -97,7 +97,8 @@ impl Daemon {
             .ok()
             .context("kaspad has another consensus")?;
         let session = manager.consensus().session().await;
-        session.validate_and_insert_block(Block::from_header(header)).virtual_state_task.await?;
+        let tasks = blocks.into_iter().map(|block| session.validate_and_insert_block(block));
+        try_join_all(tasks.map(|task| task.virtual_state_task)).await?;
         Ok(())
     }
 

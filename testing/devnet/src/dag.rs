@@ -7,6 +7,7 @@ use std::{sync::Arc, time::Duration};
 
 use anyhow::Context;
 use kaspa_addresses::Address;
+use kaspa_rpc_core::RpcBlock;
 use rand::{Rng, SeedableRng, rngs::StdRng, seq::SliceRandom};
 use tokio::{
     sync::watch,
@@ -89,7 +90,7 @@ impl Dag {
         healing.spawn(async move {
             let mut result = if headers_first { node.learn_headers_of(&hub).await } else { Ok(()) };
             while result.is_ok() {
-                result = hand_over(&node, &hub, pause).await;
+                result = hand_over_slowly(&node, &hub, pause).await;
             }
             tracing::warn!(?result, "a node gets no more blocks");
         });
@@ -151,28 +152,31 @@ async fn keep_in_step(node: &Node, p2p: &Link, hub: &Node) -> anyhow::Result<()>
     }
     p2p.set(Flow::Cut);
     while node.daa_score().await? + IN_STEP / 2 < hub.daa_score().await? {
-        hand_over(node, hub, Duration::ZERO).await?;
+        node.download(next_blocks(node, hub).await?).await?;
     }
     p2p.set(Flow::OPEN);
     // By itself, a node redials a lost peer only after minutes.
     node.connect_to(p2p.address()).await
 }
 
-/// Gives a node the next few hundred blocks of the hub, with a pause after each.
-async fn hand_over(node: &Node, hub: &Node, pause: Duration) -> anyhow::Result<()> {
+/// Gives a node its next blocks, with a pause after each.
+async fn hand_over_slowly(node: &Node, hub: &Node, pause: Duration) -> anyhow::Result<()> {
+    for block in next_blocks(node, hub).await? {
+        give(&*node.rpc().await?, raw(block)?).await?;
+        sleep(pause).await;
+    }
+    Ok(())
+}
+
+/// The next few hundred blocks of the hub that a node lacks.
+async fn next_blocks(node: &Node, hub: &Node) -> anyhow::Result<Vec<RpcBlock>> {
     let (own, hubs) = (node.rpc().await?, hub.rpc().await?);
     let mut shared = own.get_sink().await?.sink;
     while hubs.get_block(shared, false).await.is_err() {
         let data = own.get_block(shared, false).await?.verbose_data;
         shared = data.context("the node shows no parent")?.selected_parent_hash;
     }
-    for block in blocks_after(&*hubs, shared, true).await? {
-        give(&*own, raw(block)?).await?;
-        if !pause.is_zero() {
-            sleep(pause).await;
-        }
-    }
-    Ok(())
+    blocks_after(&*hubs, shared, true).await
 }
 
 /// Finds blocks at random times on random nodes.

@@ -8,10 +8,15 @@ use std::{
 };
 
 use anyhow::{Context, bail};
+use kaspa_consensus_core::block::Block;
+use kaspa_rpc_core::RpcBlock;
 use tokio::time::sleep;
 
 use super::{Node, NodeOptions};
-use crate::reorg::{blocks_after, copy_without, refuse_forgotten};
+use crate::{
+    miner::give,
+    reorg::{blocks_after, copy_without, raw, refuse_forgotten},
+};
 
 const CONNECTED_WITHIN: Duration = Duration::from_secs(20);
 
@@ -30,19 +35,31 @@ impl Node {
 
     /// Gives this node the headers of another one's blocks. A node that catches up has headers before it has their blocks.
     pub async fn learn_headers_of(&self, other: &Self) -> anyhow::Result<()> {
-        let (rpc, daemon) = (other.rpc().await?, self.inner.daemon.lock().await);
-        let daemon = daemon.as_ref().context("the node is stopped")?;
+        let rpc = other.rpc().await?;
         let dag = rpc.get_block_dag_info().await?;
         let (mut low, mut has_sink) = (dag.pruning_point_hash, false);
         while !has_sink {
             let blocks = blocks_after(&*rpc, low, false).await?;
             low = blocks.last().map_or(dag.sink, |block| block.header.hash);
             has_sink = low == dag.sink || blocks.iter().any(|block| block.header.hash == dag.sink);
-            for block in blocks {
-                daemon.insert_header(block.header.try_into()?).await?;
-            }
+            let headers = blocks.into_iter().map(|block| block.header.try_into().map(Block::from_header));
+            self.insert(headers.collect::<Result<_, _>>()?).await?;
         }
         Ok(())
+    }
+
+    /// Gives this node many blocks at once. One submission after another would not outrun the miners on a busy machine.
+    pub(crate) async fn download(&self, blocks: Vec<RpcBlock>) -> anyhow::Result<()> {
+        self.insert(blocks.iter().cloned().map(Block::try_from).collect::<Result<_, _>>()?).await?;
+        // Only a submission removes a block's transactions from the mempool.
+        for block in blocks.into_iter().filter(|block| block.transactions.len() > 1) {
+            give(&*self.rpc().await?, raw(block)?).await?;
+        }
+        Ok(())
+    }
+
+    async fn insert(&self, blocks: Vec<Block>) -> anyhow::Result<()> {
+        self.inner.daemon.lock().await.as_ref().context("the node is stopped")?.insert(blocks).await
     }
 
     /// Connects two nodes without peers. From now on each hears of the other's blocks and transactions.
