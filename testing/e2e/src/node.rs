@@ -1,7 +1,7 @@
 //! Runs a Kaspa node for the tests: `igra-devnet node` as a child process. Pods can reach it, and its control port
 //! makes it mine and send coins.
 
-use std::{net::SocketAddr, path::Path};
+use std::{net::SocketAddr, path::Path, time::Duration};
 
 use anyhow::{Context, Result, bail};
 use igra_group::Sompi;
@@ -101,13 +101,12 @@ impl Node {
         self.read_chain().await
     }
 
-    /// A search for a transaction reads all blocks since the last search, which can take longer than a request may.
+    /// A search for a transaction reads all blocks since the last search, which can take longer than other requests may.
+    /// A search that times out loses its progress, so repeating it would not help.
     async fn read_chain(&self) -> Result<()> {
-        let search = format!("transaction?id={}", "0".repeat(64));
-        until("the Kaspa node has read its chain", 180, async || {
-            Ok(self.get(&search).await.map(drop).map_err(|error| format!("{error:#}")))
-        })
-        .await
+        let search = self.http.get(format!("http://{}/transaction?id={}", self.control, "0".repeat(64)));
+        let answer = search.timeout(Duration::from_secs(180)).send().await;
+        read(answer.context("the Kaspa node has not read its chain")?, "transaction").await.map(drop)
     }
 
     /// Sends coins of the miner to an address. Returns the transaction id.
