@@ -302,6 +302,7 @@ async fn the_job_pauses_without_a_quorum_and_during_a_halt_or_a_freeze() {
         for signer in &site.fleet.signers {
             signer.command(&["halt", "--reason", "a drill"]).await.unwrap();
         }
+        site.until_stops_are_marked().await;
         site.start_job();
         until_paused(&site.jobs[0], "stopped", "a drill").await;
         site.assert_nothing_moves().await;
@@ -326,6 +327,7 @@ async fn the_job_pauses_without_a_quorum_and_during_a_halt_or_a_freeze() {
         site.request("to-below-low", kas(250)).await;
         site.until_balance(kas(50)).await;
         site.igra("freeze --reason stolen --config alpha/config.yaml").await;
+        site.until_stops_are_marked().await;
         site.jobs[0].restart().await.unwrap();
         until_paused(&site.jobs[0], "stopped", "desk has frozen the group: stolen").await;
         site.assert_nothing_moves().await;

@@ -7,9 +7,10 @@ use std::{
     time::{Duration, Instant},
 };
 
+use futures::future::join_all;
 use igra_config::{LogConfig, PolicyFile, TimingConfig};
 use igra_devnet::{
-    Fleet, FleetOptions, Node, Service,
+    Fleet, FleetOptions, Node, Service, Signer,
     reserve::{ReserveOptions, TestReserve, start_job},
     signer_binary, start_secured,
     up::fresh_address,
@@ -154,6 +155,16 @@ impl Site {
     pub async fn until_balance(&self, expected: Sompi) {
         let is_near = |(group, _): &(Sompi, Sompi)| group.0.abs_diff(expected.0) < kas(3).0;
         self.eventually(async || self.balances().await, is_near).await;
+    }
+
+    /// Waits until the group has paid the fees for the marks of its stops.
+    pub async fn until_stops_are_marked(&self) {
+        // A member that is down has no say.
+        let is_unmarked = async |signer: &Signer| {
+            signer.api.group().await.is_ok_and(|group| group.body["hasUnmarkedStop"] == true)
+        };
+        let unmarked = async || join_all(self.fleet.signers.iter().map(is_unmarked)).await;
+        self.eventually(unmarked, |unmarked| !unmarked.contains(&true)).await;
     }
 
     pub async fn assert_nothing_moves(&self) {
