@@ -338,15 +338,17 @@ async fn it_returns_from_a_good_spare_to_its_first_node_after_an_outage() {
         credited(&world, expected.clone()).await;
     };
     first.set(Flow::Cut);
-    at_least(&forwarder, NODE_TROUBLE, 1).await;
     forwards(1).await;
     is(&forwarder, NODE_TROUBLE, 0).await;
+    // A survey of the nodes may have noticed the outage first, and then counts as a switch.
+    let switches = |log: &str| log.matches("switching to a better Kaspa node").count();
+    let before = switches(&forwarder.log());
 
     first.set(Flow::OPEN);
 
     let has_switched = async || {
         let log = forwarder.log();
-        if log.contains("switching to a better Kaspa node") { Ok(()) } else { Err(log) }
+        if switches(&log) > before { Ok(()) } else { Err(log) }
     };
     let returns = async {
         world.eventually(has_switched).await;
