@@ -41,7 +41,8 @@ pub struct About {
     pub time: u64,
     /// The DAA score of the chain at that time.
     pub daa_score: u64,
-    /// The time up to which it has all cancels and stops. It is earlier if too few members answered.
+    /// The time up to which it has all cancels and stops. It is earlier if too few members with intact databases
+    /// responded, and 0 if no such time is known.
     pub cancels_until: u64,
     /// Whether the group still waited for the history of its predecessor, and so for that one's cancels and stops.
     #[serde(default)]

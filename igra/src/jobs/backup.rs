@@ -135,9 +135,9 @@ impl BackupJob {
             )
             .await;
         }
-        let all_look_new = views.iter().all(loss::awaits_recovery);
+        let forgetful = views.iter().filter(|view| loss::awaits_recovery(view)).count();
         // Declared backups start by themselves wherever the SignerGroup is applied.
-        if all_look_new && self.every.is_some() {
+        if forgetful == views.len() && self.every.is_some() {
             // A backup of such members would make the next run take a new group for a lost one.
             ensure!(before.is_some(), "the first backup waits until a member is ready");
             loss::check_is_evident(&views, &members)?;
@@ -147,13 +147,14 @@ impl BackupJob {
                 self.to
             );
         }
-        let forgotten = before.filter(|_| all_look_new);
         let known = earlier.as_ref().map(|it| &it.history);
         let (history, told) = history::gather((wallet.id(), enough), &mut signers, known, progress).await?;
+        // A member that has lost its stops is no witness that there are none.
+        let has_all_stops = told.len() >= enough + forgetful;
         let halt = |it: &GroupAnswer| Some((it.member.clone(), it.halt.as_ref()?.text.clone()));
         let is_held =
             |it: &GroupAnswer| Hold::of(it).is_some() || Hold::AwaitsRepeatedCancels.is_only_halt_of(it);
-        let mut halts = forgotten.map(|it| it.halts.clone()).unwrap_or_default();
+        let mut halts = before.filter(|_| !has_all_stops).map(|it| it.halts.clone()).unwrap_or_default();
         halts.extend(views.iter().filter(|it| !is_held(it)).filter_map(halt));
         let followed = before.map(|it| (it.policies.as_slice(), it.time)).unwrap_or_default();
         let policies = timelock::followed(&views, followed, time);
@@ -163,11 +164,7 @@ impl BackupJob {
             format: saved::FORMAT,
             name: saved::next_name(&names),
             time,
-            cancels_until: if told.len() >= enough && forgotten.is_none() {
-                time
-            } else {
-                before.map_or(0, |it| it.cancels_until)
-            },
+            cancels_until: if has_all_stops { time } else { before.map_or(0, |it| it.cancels_until) },
             before_move: hold::all_wait(&views),
             daa_score: views.iter().map(|it| it.virtual_daa).max().unwrap_or(0),
             group_id: wallet.id(),

@@ -4,14 +4,16 @@ use std::{fs, future::pending, process::Stdio, time::Duration};
 
 use anyhow::{Result, ensure};
 use igra_config::SIGNED_POLICY_FILE;
-use igra_devnet::{Fleet, Profile, Testbed, TestbedOptions, signer_binary};
+use igra_devnet::{Fleet, Profile, Signer, Testbed, TestbedOptions, signer_binary};
 use igra_group::{SOMPI_PER_KAS, Sompi};
-use serde_json::json;
+use serde_json::{Value, json};
 use tokio::{
     io::{AsyncBufReadExt, BufReader},
     process::{Child, ChildStderr, Command},
     time::{Instant, sleep, timeout},
 };
+
+use crate::world::needs_confirmation;
 
 const SAVED: &str = "new audit log entries";
 const DELIVERED: &str = "sent the saved veto or freeze";
@@ -96,6 +98,56 @@ async fn a_token_that_stops_working_shows_long_before_the_next_backup() {
     let log = Testbed::run(&options, pending(), work).await.unwrap().unwrap();
 
     assert!(log.lines().last().unwrap().contains("igra access companion backup"), "{log}");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes a minute; cargo xtask test --only long-tests"]
+async fn a_backup_of_reverted_members_does_not_claim_to_have_their_stops() {
+    let options = TestbedOptions::new(Profile::Production, Sompi(1_000 * SOMPI_PER_KAS));
+    for reverted in [3, 2] {
+        let work = async |testbed: &mut Testbed| {
+            let fleet = &mut testbed.fleet;
+            write_manifests(fleet)?;
+            lose_a_halt(&mut fleet.signers[..reverted]).await?;
+
+            let mut job = Job::start(fleet, None)?;
+            job.until(SAVED).await?;
+
+            let folders = fs::read_dir(fleet.folder().join("saved/till"))?.flatten();
+            let about = folders.filter_map(|it| fs::read(it.path().join("backup.json")).ok()).next();
+            Ok(serde_json::from_slice::<Value>(&about.unwrap())?)
+        };
+
+        let about = Testbed::run(&options, pending(), work).await.unwrap().unwrap();
+
+        assert_eq!(about["backup"]["cancelsUntil"], 0, "with {reverted} reverted members");
+    }
+}
+
+/// Halts the members, and reverts them to a snapshot from before. Returns when they have found their marks.
+async fn lose_a_halt(signers: &mut [Signer]) -> Result<()> {
+    let snapshots = signers.iter().map(Signer::snapshot).collect::<Result<Vec<_>>>()?;
+    for signer in &*signers {
+        signer.command(&["halt", "--reason", "incident"]).await?;
+    }
+    until_all(signers, |group| group["hasUnmarkedStop"] == false).await?;
+    for (signer, snapshot) in signers.iter_mut().zip(snapshots) {
+        signer.kill().await?;
+        signer.revert(snapshot.path())?;
+        signer.start()?;
+    }
+    until_all(signers, needs_confirmation).await
+}
+
+async fn until_all(signers: &[Signer], fits: impl Fn(&Value) -> bool) -> Result<()> {
+    let all_fit = async {
+        for signer in signers {
+            while !signer.api.group().await.is_ok_and(|group| fits(&group.body)) {
+                sleep(Duration::from_millis(200)).await;
+            }
+        }
+    };
+    Ok(timeout(Duration::from_secs(120), all_fit).await?)
 }
 
 async fn lose_all_databases(fleet: &mut Fleet) -> Result<()> {
