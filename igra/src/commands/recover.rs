@@ -42,10 +42,10 @@ pub const EXAMPLES: &str = "Examples:
   igra recover treasury --from backups --patch '{\"kaspaNode\": {\"endpoints\": [\"grpc://kaspad:16110\"]}}'
 
 Install the operator first, and make sure that the old members are not running anywhere. The command verifies the
-backup before it changes anything. The members stay halted until you confirm that every cancel, veto and freeze since
-the backup has been repeated. They then sweep all funds to the group's own address, which takes an hour on mainnet.
-A timelock that may still be running restarts. The command also works on a group that Git has already recreated. If it
-is interrupted, run it again.";
+backup before it changes anything. The members stay halted until you confirm that every cancel, veto, freeze and halt
+since the backup has been repeated. They then sweep all funds to the group's own address, which takes an hour on
+mainnet. A timelock that may still be running restarts. The command also works on a group that Git has already
+recreated. If it is interrupted, run it again.";
 
 /// The members record this with each admin command, followed by the backup's name.
 const REASON: &str = "igra recover, from the backup";
@@ -88,7 +88,7 @@ pub struct Recover {
     patch: Option<Value>,
     #[command(flatten)]
     target: ClusterFlags,
-    /// Do not ask for confirmation. This also confirms that no cancel, veto or freeze has to be repeated
+    /// Do not ask for confirmation. This also confirms that no cancel, veto, freeze or halt has to be repeated
     #[arg(long)]
     yes: bool,
     /// How long to wait for each step
@@ -112,7 +112,8 @@ impl Recover {
             .as_deref()
             .map_or_else(|| KeyBackups::find(&self.keys, &name), KeyBackups::described_by)?;
         let for_backup = Given::variables(Role::Backup, self.bucket_env.as_deref())?;
-        let place = BackupLocation::open_with(&location, &name, &for_backup.as_text())?;
+        let place =
+            BackupLocation::open_with(&location, &name, &for_backup.as_text()).context(plan::NO_BACKUP)?;
         progress.doing(format!("reading the backup from {place}"));
         let chosen = plan::choose(&place, self.at.as_deref(), &keys).await?;
         progress.done(format!("the backup {} is intact and has a valid signature", chosen.0.about.name));

@@ -21,6 +21,9 @@ use crate::{
     terminal::{lines_as_text, time},
 };
 
+pub const NO_BACKUP: &str = "found no backup. Set --from to the location that you passed to `igra backup --to`. If you have \
+                             none from before the loss, see docs/runbook.md#after-a-loss-or-restore-of-all-pvcs";
+
 pub struct Plan {
     pub saved: Saved,
     /// The name of the token with which the backup was made.
@@ -58,9 +61,7 @@ pub async fn choose(
         Some((named, newest)) => {
             bail!("{place} has no finished backup {named}; its newest directory is {newest}")
         }
-        None => {
-            bail!("{place} has no backup: set --from to the location that you passed to `igra backup --to`")
-        }
+        None => Err(anyhow!("{place} has no backup").context(NO_BACKUP)),
     }
 }
 

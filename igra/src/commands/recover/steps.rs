@@ -285,16 +285,19 @@ impl Recovery<'_> {
                         forbid in each member's pod".to_owned(),
             None => format!("igra access request --admin --group {name} | igra access grant --admin --group {name} -"),
         };
+        let missing = match self.plan.saved.about.cancels_until {
+            0 => "that still applies, because the backup may lack any of them".to_owned(),
+            until => format!("since {}", time(until)),
+        };
         self.progress.warn(format!(
-            "repeat every cancel, veto and freeze since {} now, before the group resumes payments. To \
-             cancel, run igra cancel --id ID --source NAME --reason TEXT, for which you need: {rights}",
-            time(self.plan.saved.about.cancels_until)
+            "repeat every cancel, veto, freeze and halt {missing}. Do so now, before the group resumes \
+             payments. To cancel, run igra cancel --id ID --source NAME --reason TEXT, for which you need: {rights}"
         ));
         if !held.is_empty() {
             let answer = self.progress.ask(|| confirm::ask("Have all of them been repeated?", yes));
             answer.ok().context(
-                "the members stay halted: repeat the cancels, vetoes and freezes, then run this command \
-                 again",
+                "the members stay halted: repeat the cancels, vetoes, freezes and halts, then run this \
+                 command again",
             )?;
         }
         for member in held {
