@@ -107,6 +107,7 @@ impl<R: Rules> World<R> {
         self.drop_unknown_outcomes(&mut open);
         if fault_free > UNTRACED_MS {
             open.iter().for_each(|(member, view)| self.give_up_untraced_coins(*member, view));
+            open.iter().for_each(|(_, view)| self.cancel_if_stranded(&sound, view));
         }
         if fault_free > VOLUME_LIMIT_MS && self.waits_for_volume(&open) {
             return true;

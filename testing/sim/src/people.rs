@@ -1,7 +1,7 @@
 //! The actions of administrators: pauses, other policies, other fee bounds, another configuration, all undone later;
 //! and orders.
 
-use igra_core::{Input, Policy, SessionView, rules::Rules};
+use igra_core::{DenialCode, Input, Policy, SessionView, rules::Rules};
 use igra_group::{MemberIndex, Sompi};
 use igra_tx::{Coin, Proposal, ProposalId};
 use rand::Rng;
@@ -75,6 +75,23 @@ impl<R: Rules> World<R> {
             && !view.own_approvals.iter().filter(is_traceable).filter_map(body).any(needs_them)
         {
             self.input(member, Input::CoinsLost { event: view.event, reason: "spent elsewhere".to_owned() });
+        }
+    }
+
+    /// An administrator cancels a request that expired before more than f members had it. The others cannot believe
+    /// these members, but a liar's approval can make them approve a void, which then never gets its quorum.
+    pub(crate) fn cancel_if_stranded(&mut self, sound: &[MemberIndex], view: &SessionView) {
+        let has_it = |member: &&MemberIndex| {
+            self.signers[member].coordinator.as_ref().is_some_and(|it| it.session(&view.event).is_some())
+        };
+        let has_expired =
+            view.denial.as_ref().is_some_and(|denial| denial.code == DenialCode::DeadlinePassed);
+        if has_expired
+            && sound.iter().filter(has_it).count() <= usize::from(self.scenario.shape.tolerates_lying())
+        {
+            for member in sound {
+                self.input(*member, Input::Forbid { event: view.event, by: "an administrator".to_owned() });
+            }
         }
     }
 

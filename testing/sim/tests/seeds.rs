@@ -60,6 +60,11 @@ fn a_member_that_missed_the_halt_may_forget_an_approval_in_the_revert_of_all_vol
 
 /// The case is rare. Even with these faults, only about one seed in 100 reaches it.
 #[test]
+fn a_cancel_ends_an_expired_request_that_only_one_member_has_and_a_liar_has_approved() {
+    assert_eq!(run(665_239_605_825, OmittedRule::None, false).violation, None);
+}
+
+#[test]
 fn a_member_that_cannot_trace_a_vanished_deposit_goes_on_by_its_administrators_word() {
     let upheavals = Upheavals::default();
     let mut scenario = Scenario { events: 3, volume: 0, survivors: 3, upheavals, ..Scenario::of(4750) };
