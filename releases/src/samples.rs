@@ -183,6 +183,8 @@ fn later_kinds() -> Vec<Message> {
             vec![(EVENT, Sompi(110), Script::of_wallet(group().wallet()), "desk")],
             111_u64,
         ))),
+        Message::AskPolicy([0xd9; 32]),
+        Message::Endorsement(from_fields(([0xda_u8; 32], [0xdb_u8; 64]))),
     ]
 }
 

@@ -118,7 +118,15 @@ impl Rules {
         let policy = self.policy.clone();
         match self.signed.clone().zip(key.stamp()) {
             Some((Signed { signature, file, nodes: _, delay, is_read }, stamp)) => {
-                Input::SignedPolicy { signature, file, stamp, delay, rules: is_read.then_some(policy) }
+                let endorsement = key.sign(&signature.endorsed());
+                Input::SignedPolicy {
+                    signature,
+                    file,
+                    stamp,
+                    endorsement,
+                    delay,
+                    rules: is_read.then_some(policy),
+                }
             }
             None => Input::Policy(policy),
         }

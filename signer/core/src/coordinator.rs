@@ -80,8 +80,8 @@ impl<R: Rules> Coordinator<R> {
 
             Input::Submitted { transaction, outcome } => self.on_submitted(transaction, outcome)?,
             Input::Policy(policy) => self.on_unsigned_policy(policy)?,
-            Input::SignedPolicy { signature, file, stamp, delay, rules } => {
-                self.on_signed_policy(signature, file, stamp, delay, rules)?
+            Input::SignedPolicy { signature, file, stamp, endorsement, delay, rules } => {
+                self.on_signed_policy(signature, file, (stamp, endorsement), delay, rules)?
             }
             Input::ProvenByBoth { from, event } => self.on_proven_by_both(from, event)?,
             Input::Ruling(ruling) => self.on_ruling(ruling)?,

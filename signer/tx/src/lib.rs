@@ -98,6 +98,6 @@ pub use mass::{ALL_MONEY, FeeLimits, Masses, SMALLEST_PAYMENT};
 pub use proposal::{DecodeError, LEAST_CONSOLIDATED, MAX_CHANGE, MAX_INPUTS, Output, Payment, Proposal};
 pub use raise::raise_fee;
 pub use script::{AddressError, Script};
-pub use sign::{Partial, PartialError, SigHash, sighashes, sign, verify_partial};
+pub use sign::{Partial, PartialError, SigHash, sighashes, sign, verifies, verify_partial};
 pub use signature::{SignError, Signature};
 pub use signers::signers_of;

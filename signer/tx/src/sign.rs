@@ -149,7 +149,8 @@ fn first_wrong(
         .position(|(hash, signature)| !verifies(scheme, key, hash, signature).unwrap_or(false))
 }
 
-pub(crate) fn verifies(
+/// Whether the key has signed the hash.
+pub fn verifies(
     scheme: SignatureScheme,
     key: &MemberKey,
     hash: &SigHash,

@@ -115,6 +115,7 @@ fn verdicts(life: &mut Life) {
             },
             file: String::new(),
             stamp: Digest([0; 32]),
+            endorsement: igra_tx::Signature([0; 64]),
             delay: Period::from_seconds(3_600),
             rules: Some(Policy { volumes, ..policy() }),
         });

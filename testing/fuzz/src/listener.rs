@@ -263,6 +263,8 @@ impl Listener {
             | Message::RequestStops(_)
             | Message::PaidHistory(_)
             | Message::MarkedHistory(_)
+            | Message::AskPolicy(_)
+            | Message::Endorsement(_)
             | Message::Lapsed(_)
             | Message::FormerSources(_)
             | Message::Reopen(_)

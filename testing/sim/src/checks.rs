@@ -135,6 +135,8 @@ impl Checks {
                 | Message::RequestStops(_)
                 | Message::PaidHistory(_)
                 | Message::MarkedHistory(_)
+                | Message::AskPolicy(_)
+                | Message::Endorsement(_)
                 | Message::Audit(_),
             ) => {}
             None => self.fail(format!("{member:?} sends a {kind:?} that does not read")),

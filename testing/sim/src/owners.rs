@@ -30,14 +30,12 @@ impl<R: Rules> World<R> {
     /// The member's edge reads that file.
     pub(crate) fn read_policy(&mut self, member: MemberIndex) {
         let (policy, serial) = (self.signers[&member].policy.clone(), self.signers[&member].serial);
+        let signature =
+            PolicySignature { owners: OWNERS, serial, hash: hash_of(serial), signed_by: Vec::new() };
         let input = match self.scenario.oversight.owners {
             true => Input::SignedPolicy {
-                signature: PolicySignature {
-                    owners: OWNERS,
-                    serial,
-                    hash: hash_of(serial),
-                    signed_by: Vec::new(),
-                },
+                endorsement: self.signers[&member].keys.sign(&signature.endorsed()),
+                signature,
                 file: String::new(),
                 stamp: STAMP,
                 delay: Period::from_seconds(DELAY_SECONDS),

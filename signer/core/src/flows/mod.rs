@@ -11,6 +11,7 @@ mod interventions;
 mod marks;
 mod peers;
 mod policy;
+mod policy_of_peers;
 mod proposing;
 mod recovery;
 mod request_stops;

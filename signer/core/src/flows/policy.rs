@@ -18,7 +18,7 @@ impl<R: Rules> Coordinator<R> {
         &mut self,
         signature: PolicySignature,
         file: String,
-        stamp: Digest,
+        (stamp, endorsement): (Digest, igra_tx::Signature),
         delay: Option<Period>,
         rules: Option<Policy>,
     ) -> Result<(), Ignored> {
@@ -28,6 +28,7 @@ impl<R: Rules> Coordinator<R> {
             (stamp, delay, rules.is_some()),
             &mut self.out,
         )?;
+        self.readiness.keep_endorsement(endorsement);
         self.policy.forget_previous_of_other_owners(signature.owners, &mut self.out);
         if let Some(delay) = delay {
             self.policy.start_timelock(signature.hash, delay, self.setup.now, &mut self.out);
@@ -62,15 +63,20 @@ impl<R: Rules> Coordinator<R> {
         if !self.chain.synced || self.readiness.first_start == FirstStart::Undecided {
             return Err(Ignored::NotFollowed);
         }
-        self.readiness.confirm_policy(&mut self.out);
         self.intervene(InterventionKind::PolicyConfirmed, about, reason);
+        self.confirm_policy();
+        Ok(())
+    }
+
+    /// A timelock that the database knows keeps running.
+    pub(crate) fn confirm_policy(&mut self) {
+        self.readiness.confirm_policy(&mut self.out);
         match self.policy.previous {
             Some(_) => self.policy.adopt_settings(self.setup.config, &mut self.out),
             None => self.end_timelock(),
         }
         self.turns.recheck_all();
         self.send_guardian_stops(To::All);
-        Ok(())
     }
 
     pub(crate) fn on_previous_policy(

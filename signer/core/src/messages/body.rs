@@ -85,6 +85,19 @@ pub enum Message {
     RequestStops(RequestStopsMessage),
     /// In place of a [`Self::PaidHistory`] or [`Self::History`] whose interval may contain a mark.
     MarkedHistory(MarkedHistory),
+    /// Queries the signed policy, with the sender's quarantine tag. The receiver responds only if it would sign.
+    AskPolicy([u8; 32]),
+    /// Endorses the sender's confirmed policy, whose timelock has ended. A quorum's endorsements confirm it.
+    Endorsement(Endorsement),
+}
+
+/// The response to [`Message::AskPolicy`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
+pub struct Endorsement {
+    /// The tag of the query. No response from before the loss of the receiver's database can contain it.
+    pub tag: [u8; 32],
+    /// The signature of the sender's wallet key, of [`endorsed`](crate::PolicySignature::endorsed).
+    pub signature: igra_tx::Signature,
 }
 
 /// The approvals of held payments, vetoes and freezes that the sender has stored.
@@ -357,7 +370,8 @@ macro_rules! bodies {
 bodies! {
     Hello, Status, Announce, Propose, Approve, Refuse, Certificate, Partial, Final, Hint, Digest, Body,
     AskHistory, History, Health, Audit, Ability, Lapsed, FormerSources, Reopen, FirstPaid, Announces, Rulings,
-    Stops, AskStops, Withheld, PaidHistory, Mark, AskRequestStops, RequestStops, MarkedHistory
+    Stops, AskStops, Withheld, PaidHistory, Mark, AskRequestStops, RequestStops, MarkedHistory,
+    AskPolicy, Endorsement
 }
 
 /// A member's bit in a [`KnownProposal`].

@@ -70,6 +70,10 @@ pub enum MessageKind {
     RequestStops,
     /// The same as [`Self::PaidHistory`], for an interval that may contain a mark.
     MarkedHistory,
+    /// A query for the receiver's signed policy, from a member whose own is unconfirmed.
+    AskPolicy,
+    /// An endorsement of the signed policy that the sender enforces, with no timelock running.
+    Endorsement,
 }
 
 impl MessageKind {

@@ -59,7 +59,7 @@ pub struct SignedPolicyView {
     /// The owners, and the text that they signed.
     #[serde(flatten)]
     pub signature: PolicySignature,
-    /// Whether an administrator has confirmed this policy or an earlier one. Until then this member signs nothing.
+    /// Whether an administrator or the other members have confirmed this policy or an earlier one. Until then this member signs nothing.
     pub confirmed: bool,
     /// Whether this version of the signer can read the policy's rules. If not, this member signs nothing.
     pub readable: bool,

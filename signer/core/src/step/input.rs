@@ -187,6 +187,9 @@ pub enum Input {
         file: String,
         /// A constant that only this member can compute. It is stored with a confirmation, so that none can be forged.
         stamp: igra_group::Digest,
+        /// This member's signature of [`endorsed`](crate::PolicySignature::endorsed). Peers get it only once the policy
+        /// is confirmed here, and its timelock has ended.
+        endorsement: igra_tx::Signature,
         /// The timelock: how long a policy of these owners must be the newest before it replaces the previous policy.
         delay: Option<igra_group::Period>,
         /// The policy's rules. None if the caller cannot parse them: this signer then approves and signs nothing.

@@ -47,6 +47,7 @@ mod owners;
 mod paid_elsewhere;
 mod parents;
 mod peer_approvals;
+mod policy_of_peers;
 mod pool;
 mod prohibitions;
 mod proposing;

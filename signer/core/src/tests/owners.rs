@@ -15,6 +15,7 @@ pub(super) fn signed(owners: u8, serial: u8, rules: Option<Policy>) -> Input {
         signature,
         file: format!("policy {serial}"),
         stamp: Digest([7; 32]),
+        endorsement: igra_tx::Signature([serial; 64]),
         delay: None,
         rules,
     }
@@ -74,12 +75,20 @@ fn a_confirmation_outlasts_a_later_policy_and_a_restart() {
 #[test]
 fn a_confirmation_that_somebody_else_wrote_into_the_database_does_not_count() {
     let (mut signer, event) = confirmed();
-    let Input::SignedPolicy { signature, file, rules, .. } = signed(OWNERS, 5, Some(policy())) else {
+    let Input::SignedPolicy { signature, file, endorsement, rules, .. } = signed(OWNERS, 5, Some(policy()))
+    else {
         unreachable!()
     };
 
     signer.restart();
-    signer.take_and_sign(Input::SignedPolicy { signature, file, stamp: Digest([8; 32]), delay: None, rules });
+    signer.take_and_sign(Input::SignedPolicy {
+        signature,
+        file,
+        stamp: Digest([8; 32]),
+        endorsement,
+        delay: None,
+        rules,
+    });
     signer.wallet(vec![coin(&signer.group, 10, 10)]);
 
     assert!(!approves(&mut signer, &event));

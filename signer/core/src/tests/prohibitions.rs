@@ -209,7 +209,7 @@ fn after_a_gap_only_a_history_without_payments_ends_the_wait() {
 }
 
 /// A member with an empty database, whose node shows a payment of its group.
-fn lost(members: u8, quorum: u8) -> Signer {
+pub(super) fn lost(members: u8, quorum: u8) -> Signer {
     let mut signer = emptied(members, quorum);
     let payment = proposal_from(&signer, &event(1), 40);
     signer.accept(9, 50, 100, &[&payment]);
@@ -224,7 +224,7 @@ fn emptied(members: u8, quorum: u8) -> Signer {
     signer
 }
 
-fn sweep(signer: &mut Signer) {
+pub(super) fn sweep(signer: &mut Signer) {
     signer.take(Input::Drawn([7; 32]));
     let sweep = sweep_of(signer, &coins(signer), &[signer.coordinator.readiness.own_tag().unwrap()]);
     signer.accept(1, 110, 150, &[&sweep]);

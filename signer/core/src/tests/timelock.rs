@@ -16,14 +16,16 @@ pub(super) const DELAY: u64 = 900;
 const KAS: u64 = 100_000_000;
 
 pub(super) fn deliver(signer: &mut Signer, serial: u8, policy: &Policy) {
-    let Input::SignedPolicy { signature, file, stamp, rules, .. } =
+    let Input::SignedPolicy { signature, file, stamp, endorsement, rules, .. } =
         signed(OWNERS, serial, Some(policy.clone()))
     else {
         unreachable!()
     };
     let delay = Period::from_seconds(DELAY);
     assert_eq!(
-        signer.take_and_sign(Input::SignedPolicy { signature, file, stamp, delay, rules }).ignored(),
+        signer
+            .take_and_sign(Input::SignedPolicy { signature, file, stamp, endorsement, delay, rules })
+            .ignored(),
         None
     );
 }

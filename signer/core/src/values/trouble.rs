@@ -11,7 +11,7 @@ pub enum Trouble {
     Away,
     /// The member is halted.
     Halted,
-    /// The member has owners, and either no administrator has confirmed their policy there, or the member cannot read
+    /// The member has owners, and either nobody has confirmed their policy there, or the member cannot read
     /// that policy.
     AwaitsPolicy,
     /// The member is in quarantine.

@@ -25,6 +25,7 @@ impl<R: Rules> Facts<'_, R> {
             || self.has_stops()
             || self.has_unmarked_stop()
             || self.awaits_request_stops()
+            || self.policy_to_confirm().is_some()
     }
 
     pub(crate) fn waiting_after(&self, told: Option<EventKey>) -> BTreeSet<EventKey> {

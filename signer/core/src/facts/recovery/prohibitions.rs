@@ -71,6 +71,16 @@ impl<R: Rules> Facts<'_, R> {
         known.is_some_and(|(peer, tag)| peer.stops.in_force.next_question(tag).is_none())
     }
 
+    /// This member's unconfirmed policy, and the tag with which it asks for endorsements. The peers' sweeps can end the
+    /// quarantine before their timelock ends, so its tag stays in use until a restart.
+    pub(crate) fn policy_to_confirm(&self) -> Option<(&PolicySignature, Tag)> {
+        let readiness = self.readiness;
+        let tag = readiness.quarantine.as_ref().map_or(readiness.last_tag, |quarantine| quarantine.tag)?;
+        let policy = readiness.signed_policy.as_ref().filter(|policy| policy.confirmed.is_none())?;
+        (readiness.has_read_policy() && self.chain.synced && readiness.first_start != FirstStart::Undecided)
+            .then_some((&policy.signature, tag))
+    }
+
     /// The request for the next page of a peer's cancels, vetoes and freezes, while this member may have lost its own.
     pub(crate) fn stops_request_for(&self, peer: MemberIndex) -> Option<AskStops> {
         let asks = self.readiness.prohibitions != Prohibitions::Kept;

@@ -39,6 +39,7 @@ impl<R: Rules> Coordinator<R> {
         self.repeat_tag();
         self.repeat_rulings();
         self.exchange_stops();
+        self.ask_for_policy();
         self.ask_for_mark();
         self.ask_for_request_stops();
         self.ask_for_other_payments();

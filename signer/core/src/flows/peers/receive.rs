@@ -82,6 +82,8 @@ impl<R: Rules> Coordinator<R> {
             Message::Mark(tag) => self.on_mark(from, Tag::from_bytes(tag)),
             Message::AskRequestStops(asked) => self.on_ask_request_stops(from, asked),
             Message::RequestStops(page) => self.on_request_stops(from, page),
+            Message::AskPolicy(tag) => self.on_ask_policy(from, tag),
+            Message::Endorsement(endorsement) => self.on_endorsement(from, endorsement),
             Message::Withheld(body) => self.on_withheld(from, body),
             Message::Health(health) => {
                 self.peers.note_health(from, health, self.chain.virtual_daa());

@@ -43,6 +43,8 @@ pub(crate) struct Peer {
     /// Requests that the peer reported as expired or cancelled while they were unknown here.
     pub lapsed: BTreeSet<igra_tx::EventKey>,
     pub stops: PeerStops,
+    /// The hash of the last policy that the peer has endorsed, with the tag of the query.
+    pub endorsed: Option<(igra_group::Digest, Tag)>,
     /// The proposals for which the peer was told, since the last catch-up, that an approval is withheld.
     shown_withheld: BTreeSet<ProposalId>,
 }
@@ -87,6 +89,10 @@ impl Peers {
     pub(crate) fn has_previous_release(&self, member: &MemberIndex) -> bool {
         let hello = self.known.get(member).and_then(|peer| peer.hello.as_ref());
         hello.is_some_and(|hello| igra_group::is_previous_release(&hello.software))
+    }
+
+    pub(crate) fn note_endorsed(&mut self, from: MemberIndex, policy: igra_group::Digest, tag: Tag) {
+        self.peer(from).endorsed = Some((policy, tag));
     }
 
     pub(crate) fn has_quarantined(&self) -> bool {

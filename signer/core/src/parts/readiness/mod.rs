@@ -45,6 +45,8 @@ pub(crate) struct Readiness {
     pub is_policy_unread: bool,
     /// The timelock of the owners' policy changes.
     pub delay: Option<igra_group::Period>,
+    /// This member's endorsement of the newest policy.
+    pub endorsement: Option<igra_tx::Signature>,
     /// A value derived from this member's key. It is stored with a confirmed policy, so a forged database lacks it.
     stamp: Option<igra_group::Digest>,
     /// The alarms, commands and holds that `halt` consists of.

@@ -2,8 +2,8 @@
 //!
 //! Anyone who can edit the group's resources can start a member on an empty or old database, and show it an old policy
 //! with valid signatures. So a member with a new database, with new owners, or in a new quarantine signs nothing until
-//! its administrator has confirmed the policy. The database could also be forged. So a confirmation counts only with a
-//! stamp, a value that the signer process derives from the member's key.
+//! its administrator or its peers have confirmed the policy. The database could also be forged. So a confirmation counts
+//! only with a stamp, a value that the signer process derives from the member's key.
 
 use igra_group::{Digest, Period};
 
@@ -49,6 +49,10 @@ impl Readiness {
             self.unconfirm_policy(out);
         }
         Ok(())
+    }
+
+    pub(crate) fn keep_endorsement(&mut self, endorsement: igra_tx::Signature) {
+        self.endorsement = Some(endorsement);
     }
 
     /// Fails unless the newest policy has this hash, and can be read.

@@ -84,6 +84,12 @@ pub(crate) fn predecessor() -> Predecessor {
     Predecessor { wallet, dust: Group::DEFAULT_DUST }
 }
 
+/// The wallet key's signature of a member of a group of this size.
+pub(crate) fn wallet_signature(members: u8, member: u8, hash: &igra_tx::SigHash) -> igra_tx::Signature {
+    let key = signing_key(in_script_order(members)[usize::from(member)]);
+    igra_tx::Signature(SECP256K1.sign_schnorr_no_aux_rand(&Digest32::from_digest(hash.0), &key).serialize())
+}
+
 /// The transport signature of a member of a group of three.
 pub(crate) fn transport(member: MemberIndex, bytes: &[u8]) -> [u8; 64] {
     transport_of(3, member, bytes)
