@@ -1282,7 +1282,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: An m-of-n Kaspa multisig wallet and its signers. This version has 524 fields
+        description: An m-of-n Kaspa multisig wallet and its signers. This version has 525 fields
         properties:
           metadata:
             properties:
@@ -1294,6 +1294,34 @@ spec:
           spec:
             description: The desired state of an m-of-n Kaspa multisig wallet and of the signers that run its members.
             properties:
+              acceptedRisks:
+                description: |-
+                  The items of `igra check` whose risk you accept. On mainnet, the operator creates no pod for a new group while
+                  its manifests fail an item that is not listed here.
+                items:
+                  enum:
+                  - group-size
+                  - depths
+                  - shared-nodes
+                  - policy
+                  - owners
+                  - timelock
+                  - administrators
+                  - guardians
+                  - spending-limit
+                  - approvers
+                  - large-payments
+                  - tokens
+                  - tls
+                  - network-policy
+                  - consolidation
+                  - refill-job
+                  - backups
+                  - plain-keys
+                  - image
+                  type: string
+                type: array
+                x-kubernetes-list-type: set
               api:
                 description: |-
                   The HTTP API of the members, and the Service `GROUP-api` in front of them. Set either `tokensSecretRef` or
@@ -4162,24 +4190,6 @@ subjects:
   name: igra-operator
   namespace: igra-system
 ---
-# Source: igra-operator/templates/rbac-lease.yaml
-apiVersion: rbac.authorization.k8s.io/v1
-kind: Role
-metadata:
-  name: igra-operator-lease-reader
-  namespace: igra-system
-  labels:
-    app.kubernetes.io/instance: igra
-    app.kubernetes.io/managed-by: Helm
-    app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: igra-operator-0.5.0
-rules:
-- apiGroups: [coordination.k8s.io]
-  resources: [leases]
-  resourceNames: [igra-operator]
-  verbs: [get]
----
 # Source: igra-operator/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
@@ -4200,27 +4210,6 @@ rules:
   resources: [leases]
   resourceNames: [igra-operator]
   verbs: [get, update]
----
-# Source: igra-operator/templates/rbac-lease.yaml
-apiVersion: rbac.authorization.k8s.io/v1
-kind: RoleBinding
-metadata:
-  name: igra-operator-lease-reader
-  namespace: igra-system
-  labels:
-    app.kubernetes.io/instance: igra
-    app.kubernetes.io/managed-by: Helm
-    app.kubernetes.io/name: igra-operator
-    app.kubernetes.io/version: 0.5.0
-    helm.sh/chart: igra-operator-0.5.0
-roleRef:
-  apiGroup: rbac.authorization.k8s.io
-  kind: Role
-  name: igra-operator-lease-reader
-subjects:
-- apiGroup: rbac.authorization.k8s.io
-  kind: Group
-  name: "system:authenticated"
 ---
 # Source: igra-operator/templates/rbac.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -4677,6 +4666,46 @@ spec:
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
+  name: delete-secrets.igra-operator.igra-system
+  labels:
+    app.kubernetes.io/instance: igra
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
+  annotations: {helm.sh/resource-policy: keep}
+spec:
+  # With Fail, no Secret of the cluster could be deleted while the definition of SignerGroup is missing.
+  failurePolicy: Ignore
+  paramKind: {apiVersion: igra.dev/v1alpha1, kind: SignerGroup}
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [""], apiVersions: [v1], resources: [secrets], operations: [DELETE]}
+  variables:
+  - name: name
+    expression: oldObject.metadata.name
+  # An issuer such as cert-manager replaces a certificate that is deleted.
+  - name: isNeeded
+    expression: >-
+      variables.name == params.spec.api.?tokensSecretRef.?name.orValue('') ||
+      variables.name == params.spec.api.?tlsSecretRef.?name.orValue('') &&
+      oldObject.metadata.?annotations[?'igra.dev/self-signed'].hasValue() ||
+      ['backup', 'relayer', 'forwarder', 'reserve'].exists(companion,
+      companion in params.spec && variables.name == params.metadata.name + '--' + companion)
+  validations:
+  - expression: >-
+      !variables.isNeeded || oldObject.metadata.?annotations[?'igra.dev/confirm-delete'].orValue('') == variables.name ||
+      namespaceObject.status.phase == 'Terminating'
+    reason: Forbidden
+    messageExpression: >-
+      ('the pods of SignerGroup %s cannot restart without this Secret. ' +
+      'To confirm, first run: kubectl annotate secret %s -n %s --field-manager=igra --overwrite igra.dev/confirm-delete=%s')
+      .format([params.metadata.name, variables.name, request.namespace, variables.name])
+---
+# Source: igra-operator/templates/admission-deletion.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
   name: delete-database.igra-operator.igra-system
   labels:
     app.kubernetes.io/instance: igra
@@ -4971,6 +5000,23 @@ metadata:
 spec:
   policyName: delete-keys.igra-operator.igra-system
   validationActions: [Deny]
+---
+# Source: igra-operator/templates/admission-deletion.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: delete-secrets.igra-operator.igra-system
+  labels:
+    app.kubernetes.io/instance: igra
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
+  annotations: {helm.sh/resource-policy: keep}
+spec:
+  policyName: delete-secrets.igra-operator.igra-system
+  validationActions: [Deny]
+  paramRef: {selector: {}, parameterNotFoundAction: Allow}
 ---
 # Source: igra-operator/templates/admission-deletion.yaml
 apiVersion: admissionregistration.k8s.io/v1

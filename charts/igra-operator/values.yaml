@@ -19,7 +19,7 @@ watchNamespaces: []
 # The number of operator replicas. One is elected leader, and the others stand by.
 replicas: 2
 # The Kubernetes groups that may read the operator's Lease, by which igra status sees that the operator has stopped.
-leaseReaders: ["system:authenticated"]
+leaseReaders: []
 
 crds:
   # Installs and upgrades Igra's three CRDs. Enable this in only one Helm release per cluster.
@@ -29,7 +29,7 @@ crds:
   keep: true
 
 admission:
-  # Installs admission policies that require the annotation igra.dev/confirm-delete before a SignerGroup, its key
+  # Installs admission policies that require the annotation igra.dev/confirm-delete before a SignerGroup, its
   # Secrets, its members' PVCs, its namespace, or the SignerGroup or GroupPolicy CRD can be deleted.
   deletionGuards: true
   # Installs admission policies that restrict the operator's service account. It can then write only objects that belong

@@ -11,7 +11,7 @@ use strum::Display;
 use crate::{
     BackupSpec, ForwarderSpec, GossipSpec, KaspaNodeSpec, LocalRef, MemberExpose, MemberStorage,
     NetworkPolicySpec, PodSettings, RefillSpec, RelayerSpec, ResourcesSpec, SignerGroupStatus, StorageSpec,
-    VaultSpec, rules,
+    VaultSpec, checklist, rules,
 };
 
 /// The desired state of an m-of-n Kaspa multisig wallet and of the signers that run its members.
@@ -191,6 +191,11 @@ pub struct SignerGroupSpec {
     /// condition `ReserveReady` shows whether the job works. The Secret `GROUP--reserve` holds the pod's `api.token`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reserve: Option<Box<RefillSpec>>,
+    /// The items of `igra check` whose risk you accept. On mainnet, the operator creates no pod for a new group while
+    /// its manifests fail an item that is not listed here.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(schema_with = "checklist::schema_of_risks")]
+    pub accepted_risks: Vec<checklist::Id>,
     /// An arbitrary string. Change it to restart the local members one at a time. The pods of `backup`, `relayer`,
     /// `forwarder` and `reserve` restart too.
     #[serde(default, skip_serializing_if = "Option::is_none")]

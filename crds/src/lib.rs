@@ -4,6 +4,8 @@
 #![deny(missing_docs)]
 
 mod bridges;
+#[doc(hidden)]
+pub mod checklist;
 mod companion;
 pub mod convert;
 #[doc(hidden)]
@@ -56,6 +58,8 @@ pub const API_GROUP: &str = "igra.dev";
 /// Annotation of a SignerGroup. With the value `disabled`, the operator only writes the group's status and stops
 /// suspended members.
 pub const RECONCILE: &str = "igra.dev/reconcile";
+/// Annotation of a SignerGroup that `igra recover` sets. Such a group is not new, so it starts whatever it lacks.
+pub const RECOVERED: &str = "igra.dev/recovered";
 /// The longest name of a SignerGroup.
 pub const GROUP_NAME_MAX: usize = 36;
 /// The longest name of a member. It keeps `<group>-<member>` within the 52 characters that a StatefulSet's name may

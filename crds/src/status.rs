@@ -270,6 +270,8 @@ pub enum Reason {
     ImageNotAllowed,
     /// `Valid` is False: another SignerGroup, or a remaining pod of a deleted one, has the same wallet.
     WalletTaken,
+    /// `Valid` is False: a new mainnet group fails an item of `igra check` that `spec.acceptedRisks` does not list.
+    UnsafeForMainnet,
     /// `Valid`, `Accepted` or `Programmed` is False, or `Paid` is Unknown: this version of the operator cannot parse
     /// the resource or its GroupPolicy, for example because of an unknown field.
     Unreadable,

@@ -180,6 +180,18 @@ impl Cluster {
         Ok(true)
     }
 
+    /// Those of these Secrets that do not exist.
+    pub async fn missing_secrets(&self, names: impl IntoIterator<Item = String>) -> Result<Vec<String>> {
+        let mut missing = Vec::new();
+        for name in std::collections::BTreeSet::from_iter(names) {
+            let found = self.api::<k8s_openapi::api::core::v1::Secret>().get_metadata_opt(&name).await;
+            if found.with_context(|| format!("could not look up the Secret {name}"))?.is_none() {
+                missing.push(name);
+            }
+        }
+        Ok(missing)
+    }
+
     /// Whether the cluster is OpenShift, which chooses the user of each pod.
     pub async fn assigns_users(&self) -> Result<bool> {
         self.has_api("security.openshift.io").await

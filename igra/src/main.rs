@@ -10,6 +10,7 @@ extern crate anstream;
 
 mod approvals;
 mod backup;
+mod checklist;
 mod cluster;
 mod commands;
 mod connect;

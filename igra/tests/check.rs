@@ -44,13 +44,11 @@ fn each_setting_that_is_unfit_for_production_fails_its_item() {
             node("grpc://Alpha.kaspa.svc.cluster.local:16110"),
             "shared-nodes",
         ),
-        ("/group/members/2/local/vault", Value::Null, "plain-keys"),
         ("/group/api/tlsSecretRef", Value::Null, "tls"),
         ("/group/api/tokensSecretRef", Value::Null, "tokens"),
         ("/group/networkPolicy/apiFrom", Value::Null, "network-policy"),
         ("/group/networkPolicy/metricsFrom", everyone, "network-policy"),
         ("/group/networkPolicy/enabled", json!(false), "network-policy"),
-        ("/group/image", json!("registry.example/signer:0.3.0"), "image"),
         ("/group/backup", Value::Null, "backups"),
         ("/group/backup", json!({"to": "s3://backups", "every": "24h"}), "backups"),
         ("/group/depths", json!({"coin": 10, "deposit": 20, "settled": 20, "final": 36_000}), "depths"),
@@ -60,8 +58,6 @@ fn each_setting_that_is_unfit_for_production_fails_its_item() {
         ("/policy/administrators", json!([]), "administrators"),
         ("/policy/above", json!([]), "large-payments"),
         ("/policy/volumes/0/scope", json!("destination"), "spending-limit"),
-        ("/owners/threshold", json!(1), "owners"),
-        ("/owners/delay", Value::Null, "timelock"),
     ] {
         let mut site = Site::new();
         *site.settings.pointer_mut(pointer).unwrap() = value;
@@ -70,6 +66,27 @@ fn each_setting_that_is_unfit_for_production_fails_its_item() {
 
         assert_eq!((passed, with_status(&report, "unmet")), (false, vec![item]), "{pointer}: {report:#}");
         assert!(site.check(&format!("--accept {item}")).0, "{pointer}");
+        site.settings["group"]["acceptedRisks"] = json!([item]);
+        assert_eq!(with_status(&site.check("").1, "accepted"), [item]);
+    }
+}
+
+#[test]
+fn what_igra_cannot_supply_gets_a_warning_until_it_is_accepted() {
+    for (pointer, value, item) in [
+        ("/group/members/2/local/vault", Value::Null, "plain-keys"),
+        ("/group/image", json!("registry.example/signer:0.3.0"), "image"),
+        ("/owners/threshold", json!(1), "owners"),
+        ("/owners/delay", Value::Null, "timelock"),
+    ] {
+        let mut site = Site::new();
+        *site.settings.pointer_mut(pointer).unwrap() = value;
+
+        let (passed, report) = site.check("");
+
+        assert_eq!((passed, with_status(&report, "warning")), (true, vec![item]), "{report:#}");
+        site.settings["group"]["acceptedRisks"] = json!([item]);
+        assert_eq!(with_status(&site.check("").1, "accepted"), [item]);
     }
 }
 
@@ -105,7 +122,7 @@ fn a_policy_without_the_owners_signatures_fails() {
     policy["spec"]["signed"] = Value::Null;
     site.put("policy.yaml", &policy);
 
-    assert_eq!(with_status(&site.run("").1, "unmet"), ["owners", "timelock", "pinned-keys"]);
+    assert_eq!(with_status(&site.run("").1, "unmet"), ["owners"]);
 }
 
 #[test]

@@ -60,8 +60,8 @@ fn a_group_policy_collects_signatures_until_its_rules_change() {
     assert!(first["lacks"] == 0 && shown.matches("may trust the Kaspa node").count() == 3, "{shown}");
     assert!(last.contains("signed: |") && !last.contains("resourceVersion"), "{last}");
     write(&folder, "resource.yaml", &last.replace("max: '5'", "max: '7'"));
-    let refusal = sign(&folder, "resource.yaml", "bo").unwrap_err();
-    assert!(refusal.contains("changed after anna, bo signed") && refusal.contains("--old"), "{refusal}");
+    let (changed, _) = sign(&folder, "resource.yaml --out copy.yaml", "bo").unwrap();
+    assert_eq!(changed["loosens"], json!(["the largest payment rises from 5 KAS to 7 KAS"]));
 
     let (second, _) = sign(&folder, "resource.yaml --owners owners.yaml --config group.yaml", "bo").unwrap();
 

@@ -362,7 +362,7 @@ tests:
       exp_annotations:
         summary: Signer alpha of group desk is waiting for policy confirmation
         description: >-
-          The signer alpha of treasury/desk signs nothing, because no administrator has confirmed the owners' policy, or
+          The signer alpha of treasury/desk signs nothing, because nobody has confirmed the owners' policy, or
           because the signer cannot read that policy.
         runbook: docs/runbook.md#a-member-waits-for-policy-confirmation
   - alertname: IgraOwnersLost

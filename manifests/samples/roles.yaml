@@ -22,7 +22,7 @@ rules:
   verbs: [list]
 - apiGroups: [""]
   resources: [secrets]
-  # The Secret is named GROUP-tokens. Change this if your group is not named treasury.
+  # The Secret is named GROUP-tokens.
   resourceNames: [treasury-tokens]
   verbs: [get, update]
 ---
@@ -65,7 +65,7 @@ rules:
   resources: [pods]
   verbs: [get]
 ---
-# Create one such Role for each person who holds a member's keys. It cannot read the other members' keys.
+# For the person who holds one member's keys. It cannot read the other members' keys.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

@@ -291,8 +291,8 @@ groups:
     annotations:
       summary: Signer {{ $labels.member }} of group {{ $labels.group }} is waiting for policy confirmation
       description: >-
-        The signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} signs nothing, because no
-        administrator has confirmed the owners' policy, or because the signer cannot read that policy.
+        The signer {{ $labels.member }} of {{ $labels.namespace }}/{{ $labels.group }} signs nothing, because
+        nobody has confirmed the owners' policy, or because the signer cannot read that policy.
       runbook: docs/runbook.md#a-member-waits-for-policy-confirmation
 
   # A signer that has not loaded its key yet reports neither a pin nor a quorum.

@@ -76,6 +76,35 @@ spec:
       'To confirm, first run: kubectl annotate secret %s -n %s --field-manager=igra --overwrite igra.dev/confirm-delete=%s')
       .format([oldObject.metadata.name, request.namespace, oldObject.metadata.name])
 
+{{- include "igra-operator.admission" (dict "root" . "name" "delete-secrets" "keep" $keep "paramRef" $groups) }}
+spec:
+  # With Fail, no Secret of the cluster could be deleted while the definition of SignerGroup is missing.
+  failurePolicy: Ignore
+  paramKind: {apiVersion: igra.dev/v1alpha1, kind: SignerGroup}
+  matchConstraints:
+    resourceRules:
+    - {apiGroups: [""], apiVersions: [v1], resources: [secrets], operations: [DELETE]}
+  variables:
+  - name: name
+    expression: oldObject.metadata.name
+  # An issuer such as cert-manager replaces a certificate that is deleted.
+  - name: isNeeded
+    expression: >-
+      variables.name == params.spec.api.?tokensSecretRef.?name.orValue('') ||
+      variables.name == params.spec.api.?tlsSecretRef.?name.orValue('') &&
+      oldObject.metadata.?annotations[?'igra.dev/self-signed'].hasValue() ||
+      ['backup', 'relayer', 'forwarder', 'reserve'].exists(companion,
+      companion in params.spec && variables.name == params.metadata.name + '--' + companion)
+  validations:
+  - expression: >-
+      !variables.isNeeded || oldObject.{{ $confirmation }} == variables.name ||
+      namespaceObject.status.phase == 'Terminating'
+    reason: Forbidden
+    messageExpression: >-
+      ('the pods of SignerGroup %s cannot restart without this Secret. ' +
+      'To confirm, first run: kubectl annotate secret %s -n %s --field-manager=igra --overwrite igra.dev/confirm-delete=%s')
+      .format([params.metadata.name, variables.name, request.namespace, variables.name])
+
 {{- include "igra-operator.admission" (dict "root" . "name" "delete-database" "keep" $keep) }}
 spec:
   matchConstraints:

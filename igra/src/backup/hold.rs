@@ -39,6 +39,10 @@ impl Hold {
         stops(view).filter(|stop| AwaitedPolicy::of(stop).is_none()).map(|stop| stop.kind).eq([self.kind()])
     }
 
+    pub fn is_among_halts_of(self, view: &MemberState) -> bool {
+        stops(view).any(|stop| stop.kind == self.kind())
+    }
+
     pub async fn set(self, member: &PodExec) -> Result<()> {
         member.run(&["halt", "--reason", &self.kind().hold_reason(None)]).await
     }

@@ -4,6 +4,7 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Context, Result, bail, ensure};
+use igra_api::AcceptedToken;
 use igra_core::StopView;
 use igra_group::{Digest, GroupId, TransportId};
 use igra_keys::BackupSeal;
@@ -60,6 +61,9 @@ pub struct About {
     /// The `signed-policy.yaml` of each previous policy (`baseline`) in `policies`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub previous_policies: Vec<String>,
+    /// The hashes of the tokens that the members accepted.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub tokens: Vec<AcceptedToken>,
 }
 
 /// The signed policy that one member followed.

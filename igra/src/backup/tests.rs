@@ -40,6 +40,7 @@ async fn write(folder: &Path, sealer: u8, address: &str, format: u32) -> String 
         halts: BTreeMap::new(),
         policies: Vec::new(),
         previous_policies: Vec::new(),
+        tokens: Vec::new(),
     };
     let (group, policy) = (json!({"spec": {"threshold": 2}}), json!({"spec": {"amount": {"max": "100"}}}));
     let saved = Saved { about, group, policy, history: History::empty(GROUP, 700).unwrap() };

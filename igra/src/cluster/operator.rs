@@ -7,7 +7,10 @@ use igra_crds::SignerGroup;
 use k8s_openapi::{api::coordination::v1::Lease, jiff::Timestamp};
 use kube::Api;
 
-use crate::{cluster::Cluster, terminal::in_words};
+use crate::{
+    cluster::{Cluster, is_forbidden},
+    terminal::in_words,
+};
 
 /// The leader renews its Lease every two seconds, and a standby takes it over after 15.
 const FRESH_SECONDS: u64 = 20;
@@ -45,6 +48,8 @@ impl Stored {
             Ok(false) => Self::Abandoned { namespace: namespace.to_owned() },
             _ if is_behind => Self::Behind,
             Ok(true) => Self::Current,
+            // Only the chart's `leaseReaders` and administrators may read the Lease.
+            Err(error) if is_forbidden(&error) => Self::Current,
             Err(error) => Self::Unchecked(in_words(&error)),
         }
     }

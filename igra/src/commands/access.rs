@@ -81,7 +81,7 @@ enum Action {
         #[arg(long, value_enum, default_value_t)]
         output: Output,
     },
-    /// Revoke the tokens named NAME, and also NAME-halt if it can only halt and NAME-page if it can only read.
+    /// Revoke the tokens named NAME, and also NAME-halt, NAME-page and NAME-backup if they can do only that.
     #[command(alias = "remove")]
     Revoke {
         /// The name of the person or application, as `list` shows it
@@ -98,6 +98,8 @@ enum MayDo {
     Read,
     /// Halt any member
     Halt,
+    /// Save backups, together with the role read. Members of 0.4 reject this role
+    Backup,
 }
 
 impl Access {
@@ -193,6 +195,7 @@ impl From<MayDo> for Role {
             MayDo::Submit => Self::Submit,
             MayDo::Read => Self::Read,
             MayDo::Halt => Self::Halt,
+            MayDo::Backup => Self::Backup,
         }
     }
 }

@@ -19,7 +19,7 @@ pub const EXAMPLES: &str = "Examples:
   igra backup --to s3://BUCKET/igra
 
 A backup contains the SignerGroup, its policy, the paid and cancelled requests, the guardians' vetoes and freezes, and
-the audit logs. It contains no keys or tokens. S3 settings come from the AWS_… environment variables. For scheduled
+the audit logs. It contains no keys, and only the hashes of tokens. S3 settings come from the AWS_… environment variables. For scheduled
 backups, set spec.backup in the SignerGroup: see docs/guides/back-up-and-recover.md.
 
 `igra recover` needs no manual repair if the backup is within a Kaspa node's pruning window, which is about 30 hours.";
@@ -34,7 +34,7 @@ pub struct BackUp {
     /// How many backups to keep. Each contains the full payment history. Audit logs are never deleted
     #[arg(long, value_name = "NUMBER", default_value = "48")]
     keep: NonZeroUsize,
-    /// A file with an API token that has the read role [default: your own token]
+    /// A file with an API token that has the roles read and backup [default: your own token]
     #[arg(long, value_name = "FILE", conflicts_with = "schedule")]
     token_file: Option<PathBuf>,
     /// Keep running, and save a backup after each such pause, and after each cancel, veto, freeze, halt or policy
@@ -57,15 +57,15 @@ pub struct BackUp {
 /// With these flags a backup needs no Kubernetes permission.
 #[derive(Args, Debug)]
 struct FileFlags {
-    /// The SignerGroup's manifest, for a backup without access to the cluster. Pass --url NAME=URL for each local member
+    /// The SignerGroup's manifest or a member's config.yaml, for a backup without a cluster. Pass --url NAME=URL for each local member
     #[arg(
         long,
         value_name = "FILE",
-        requires_all = ["policy", "url"],
+        requires = "url",
         conflicts_with_all = ["group", "namespace", "context", "schedule", "token_file"]
     )]
     config: Option<PathBuf>,
-    /// The GroupPolicy's manifest, for --config
+    /// The policy's file [default: the file in --config, or the policy that it names]
     #[arg(long, value_name = "FILE", requires = "config")]
     policy: Option<PathBuf>,
     #[command(flatten)]

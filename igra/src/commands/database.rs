@@ -210,11 +210,14 @@ async fn rescue(
     Ok(())
 }
 
-/// What to do while a rescue waits. In a group with owners, waiting alone never lets a moved member sign.
+/// What to do while a rescue waits.
 async fn advice(members: &[DatabaseMember<'_>]) -> String {
     for member in members {
         if member.awaits_policy_confirmation().await {
-            return format!("{} signs nothing until you run `igra policy confirm`", member.name);
+            return format!(
+                "{} signs nothing until a quorum of the others confirms its policy, or you run `igra policy confirm`",
+                member.name
+            );
         }
     }
     "see `igra status`".to_owned()

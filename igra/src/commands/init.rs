@@ -1,8 +1,10 @@
 //! `igra init`: creates a group, from an empty namespace to signers that are ready.
 
+mod checklist;
 mod checks;
 mod companions;
 mod create;
+mod creator;
 mod directory;
 mod existing;
 mod finish;
@@ -16,19 +18,22 @@ mod takeover;
 use std::path::PathBuf;
 
 use anyhow::{Context, Result, ensure};
-use clap::{ArgGroup, Args};
+use clap::Args;
 use igra_config::Owners;
+use igra_crds::{checklist::Id, role::Role};
 use igra_group::{Depths, Group, Member, MemberKey, Network, SignatureScheme};
 use kube::ResourceExt;
 
 use self::{
-    checks::size_warning, create::create_as_applied, directory::DirectoryFlags, predecessor::Predecessor,
+    create::create_as_applied,
+    directory::{DirectoryFlags, with_bucket_ports},
+    predecessor::Predecessor,
 };
 use crate::{
     cluster::{ClusterFlags, GroupName},
     keys::{
         Credentials, Joined, KeyLocations, KeysAre, Passphrase, Wrapping, access_request::person,
-        certificate, entries, member,
+        companion::Given, entries, member,
     },
     terminal::{Output, Progress},
 };
@@ -40,14 +45,17 @@ const FIRST_DAY_KAS: &str = "1000";
 pub const EXAMPLES: &str = "Examples:
   igra init treasury --network simnet --threshold 2 --members alpha,beta,gamma --dir treasury
   igra init treasury --network mainnet --threshold 3 --members alpha,beta,gamma,delta --dir production \\
-    --owners owners.yaml --bucket s3://BUCKET/igra --bucket-env s3.env
-  igra init treasury --network mainnet --threshold 3 --entry alpha.yaml --entry beta.yaml --entry gamma.yaml \\
-    --entry delta.yaml --node grpc://kaspad:16110 --expose LoadBalancer
+    --bucket s3://BUCKET/igra --bucket-env s3.env
+  igra init treasury --network testnet-10 --threshold 3 --entry alpha.yaml --entry beta.yaml --entry gamma.yaml \\
+    --entry delta.yaml --node grpc://kaspad:16210 --expose LoadBalancer
   igra init treasury2 --succeeds treasury --threshold 2 --members alpha,beta,delta
 
 The members' keys are generated on this machine, written to encrypted key backups in the directory `keys`, and then
 stored in Secrets. Move the key backups to a safe offline location. Your own tokens and approver key are stored in
 ~/.config/igra.
+
+On mainnet, the group gets TLS, closed ports and a policy with limits, and you become its owner and its guardian. The
+passphrase of the key backups also encrypts your keys. The command refuses a group that would fail `igra check`.
 
 With --dir, the command creates only the namespace and the Secrets. It writes the group, its policy, its certificate
 and its Kaspa nodes into a directory that is safe to commit. Without --dir, it creates the group itself.
@@ -59,7 +67,6 @@ With --owners and without --dir, the first run writes a policy to sign, and the 
 With --succeeds, run `igra move` afterwards to move the funds to the new group.";
 
 #[derive(Args, Debug)]
-#[command(group = ArgGroup::new("has_owners").args(["owners", "succeeds"]).multiple(true))]
 pub struct Init {
     #[command(flatten)]
     group: GroupName,
@@ -70,6 +77,9 @@ pub struct Init {
     /// Whether the cluster chooses the user of each pod.
     #[arg(skip)]
     has_assigned_users: bool,
+    /// Whether the person who runs the command becomes the one owner.
+    #[arg(skip)]
+    is_creator_owner: bool,
     #[arg(skip)]
     old: Option<Box<Predecessor>>,
     /// The group to replace. The new group inherits its namespace, settings, policy, owners and tokens
@@ -81,6 +91,12 @@ pub struct Init {
     /// The Kaspa network: mainnet, testnet-10, devnet or simnet
     #[arg(long, value_name = "NETWORK", required_unless_present = "succeeds")]
     network: Option<Network>,
+    /// Follow mainnet's rules on a test network, to rehearse
+    #[arg(long)]
+    production: bool,
+    /// Items of `igra check` whose risk you accept. With owners, tls or network-policy, the group does not get that
+    #[arg(long, value_name = "ITEMS", value_delimiter = ',', value_parser = crate::checklist::one_of(Id::RISKS))]
+    accept: Vec<Id>,
     /// How many members must sign a payment
     #[arg(long, value_name = "NUMBER")]
     threshold: u8,
@@ -105,14 +121,14 @@ pub struct Init {
     /// Your name as an approver of payments [default: your login]
     #[arg(long, value_name = "NAME")]
     approver: Option<String>,
-    /// The owners file: several owners must then sign each policy; see docs/guides/require-signed-policies.md
+    /// The owners who must sign each policy; see docs/guides/require-signed-policies.md [default on mainnet: you]
     #[arg(long, value_name = "FILE")]
     owners: Option<PathBuf>,
     /// The GroupPolicy for the owners to sign; a draft is written if it is missing [default: GROUP-policy.yaml]
-    #[arg(long, value_name = "FILE", requires = "has_owners")]
+    #[arg(long, value_name = "FILE")]
     policy: Option<PathBuf>,
-    /// With --owners: do not ask whether --policy is the owners' newest policy
-    #[arg(long, requires = "has_owners")]
+    /// Do not ask whether --policy is the owners' newest policy
+    #[arg(long)]
     yes: bool,
     /// The size of each member's PVC
     #[arg(long, value_name = "SIZE", default_value = "10Gi")]
@@ -169,11 +185,11 @@ impl Init {
             warnings.into_iter().flatten().for_each(|warning| progress.warn(warning));
             self.old = Some(Box::new(old));
         }
-        let is_alone = owners.as_ref().is_some_and(|owners| owners.threshold < 2);
-        ensure!(!is_alone || self.network() != Network::Mainnet, "on mainnet at least 2 owners must sign");
-        if let Some(warning) = size_warning(self.network(), self.threshold, self.count()) {
-            progress.warn(warning);
-        }
+        self.is_creator_owner = owners.is_none() && self.may_own();
+        ensure!(
+            self.policy.is_none() || owners.is_some() || self.is_creator_owner || self.old.is_some(),
+            "--policy is for a group with owners: add --owners"
+        );
         let namespace = self.old.as_ref().and_then(|old| old.group.namespace());
         let cluster = self.target.connect(namespace.as_ref().unwrap_or(&self.name)).await?;
         self.namespace.clone_from(&cluster.namespace);
@@ -200,25 +216,32 @@ impl Init {
             "you lack permission to read the Secrets of all members, so you cannot create the group: run \
              this command again after a person with the Role igra-founder has run it"
         );
+        self.refuse_unmet_arguments(joined.as_deref(), owners.as_ref())?;
         self.check_wrapping(&cluster, joined.as_deref().unwrap_or_default()).await?;
+        let for_backup = Given::variables(Role::Backup, self.directory.bucket_env.as_deref())?;
         let directory = self.prepare_directory(&cluster).await?;
         if cluster.make_namespace().await? {
             progress.done(format!("namespace {}", cluster.namespace));
         }
+        if joined.is_none() {
+            self.rehearse(&cluster).await?;
+        }
+        let passphrase = self.passphrase_of_keys(&places)?;
+        if self.is_creator_owner {
+            owners =
+                Some(self.make_owner(&places, passphrase.as_deref().map(String::as_str), &progress).await?);
+        }
+        let places = KeyLocations { owners: owners.as_ref().map(Owners::hash), ..places };
         let members = match joined {
             Some(members) => members,
-            None => {
-                self.rehearse(&cluster).await?;
-                entries::named(&self.members, self.threshold, &places, &progress).await?
-            }
+            None => entries::named(&self.members, self.threshold, &places, &progress).await?,
         };
         let wallet = self.wallet(&members)?;
         directory.iter().try_for_each(|directory| directory.check_is_for(&wallet))?;
         self.dry_run(&cluster, &members).await?;
         entries::complete_backups(&members, &wallet, &places, &progress)?;
-        let mut group = self.group(&members)?;
-        let access = Credentials::to(&group, wallet.id())?;
-        group.metadata.namespace = Some(cluster.namespace.clone());
+        let group = with_bucket_ports(&self.group(&members)?, &for_backup);
+        let access = Credentials::to(&group, wallet.id())?.with_passphrase(passphrase);
         match &self.succeeds {
             Some(old) => progress.done(format!("settings and tokens inherited from {old}")),
             None => self.give_access(&cluster, &access, &progress).await?,
@@ -227,29 +250,32 @@ impl Init {
             if owners.is_none() {
                 self.check_pins_have_policy(&cluster, &group).await?;
             }
-            return self
-                .write_directory(directory, &cluster, (&group, owners.as_ref()), &access, &progress)
-                .await;
+            let written = self.write_directory(&directory, (&group, owners.as_ref()), &access, &progress)?;
+            self.advice_on_files(directory.path, &written, &for_backup).for_each(|it| progress.warn(it));
+            if !directory.has_cert_manager {
+                self.give_certificate(&written, &places, &progress).await?;
+            }
+            self.give_bucket(&cluster, &group, for_backup, &progress).await?;
+            self.print_next_steps(directory.path, &written, &wallet, owners.as_ref());
+            return Ok(());
         }
         let policy = match &owners {
             Some(owners) => self.signed_policy(owners, &group, &access)?,
             None => {
                 self.check_pins_have_policy(&cluster, &group).await?;
-                Some(self.first_policy(&access)?)
+                Some(self.first_policy(&group, &access)?)
             }
         };
         let Some(policy) = policy else { return Ok(()) };
+        self.refuse_unmet(&group, &policy, owners.as_ref())?;
         self.give_policy(&cluster, &policy, &progress).await?;
         if let Some(old) = &self.succeeds {
             companions::copy_secrets(&cluster, old, &group, &progress).await?;
         }
-        if self.old.iter().any(|old| old.has_self_signed_certificate)
-            && let Some(name) = certificate::provide(&cluster, &group).await?
-        {
-            progress.warn(format!(
-                "the Secret {name} has a new self-signed certificate, which clients must trust"
-            ));
+        if self.old.iter().all(|old| old.has_self_signed_certificate) {
+            self.give_certificate(&group, &places, &progress).await?;
         }
+        self.give_bucket(&cluster, &group, for_backup, &progress).await?;
         create_as_applied(&cluster.groups(), &group).await?;
         progress.done(format!("group {}", self.name));
         for missing in members.iter().filter(|member| member.keys == KeysAre::Missing) {
@@ -263,6 +289,10 @@ impl Init {
 
     fn network(&self) -> Network {
         self.network.expect("the arguments or the predecessor name it")
+    }
+
+    fn is_production(&self) -> bool {
+        self.production || self.network() == Network::Mainnet
     }
 
     fn count(&self) -> usize {

@@ -6,6 +6,7 @@ mod plan;
 mod requests;
 mod steps;
 mod timelock;
+mod tokens;
 
 use std::{
     io::{IsTerminal, stdin},
@@ -43,7 +44,7 @@ pub const EXAMPLES: &str = "Examples:
 
 Install the operator first, and make sure that the old members are not running anywhere. The command verifies the
 backup before it changes anything. The members stay halted until you confirm that every cancel, veto, freeze and halt
-since the backup has been repeated. They then sweep all funds to the group's own address, which takes an hour on
+that the backup lacks has been repeated. They then sweep all funds to the group's own address, which takes an hour on
 mainnet. A timelock that may still be running restarts. The command also works on a group that Git has already
 recreated. If it is interrupted, run it again.";
 
@@ -83,6 +84,9 @@ pub struct Recover {
     /// Apply the policy's looser rules immediately, even if its timelock is still running
     #[arg(long)]
     end_delay: bool,
+    /// Restore none of the backup's API tokens, for example because they were stolen
+    #[arg(long)]
+    without_tokens: bool,
     /// A JSON merge patch for the SignerGroup's spec, if this cluster needs different settings
     #[arg(long, value_name = "JSON", value_parser = object)]
     patch: Option<Value>,
@@ -172,6 +176,7 @@ impl Recover {
         if !plan.saved.about.halts.is_empty() {
             confirm::ask("Has the cause of each halt been fixed?", self.yes)?;
         }
+        let tokens = tokens::to_restore(&cluster, &plan, self.without_tokens, self.yes).await?;
         confirm::ask("Are you sure that the old members are not running anywhere else?", self.yes)?;
 
         let (about, progress) = (&plan.saved.about, &Progress::new());
@@ -185,7 +190,8 @@ impl Recover {
             timeout: *self.timeout,
             progress,
         };
-        let has_new_tokens = recovery.make_objects(&restored).await?;
+        recovery.make_objects(&restored, tokens.as_deref()).await?;
+        let has_new_tokens = tokens.as_ref().is_some_and(Vec::is_empty);
         let members = recovery.start(&restored.members).await?;
         let ids = requests::give(&place, about.time, &members, progress);
         let (has_moved, open) = tokio::join!(recovery.give_history(&members), ids);
@@ -194,7 +200,8 @@ impl Recover {
         let has_moved = has_moved?;
         let is_frozen = !has_moved && !about.before_move && recovery.wait(&members).await?;
         let steps =
-            needs::provide_companions(&cluster, &plan.group, (&location, for_backup), has_new_tokens).await?;
+            needs::provide_companions(&cluster, &plan.group, (&location, for_backup), tokens.is_some())
+                .await?;
         let members = Vec::from_iter(members.iter().map(|it| &it.member));
         match self.output {
             Output::Json => println!(

@@ -138,7 +138,7 @@ fn print_policy(group: &SignerGroup) {
 
 fn print_funds(group: &SignerGroup, inside: &Inside) {
     print_money(inside);
-    print_holds(&inside.seen);
+    print_holds(inside);
     match inside.last_backup {
         Some(saved) => println!("backup   {}", time(saved)),
         None if group.spec.backup.is_some() => println!("backup   none that the members know of"),

@@ -7,6 +7,7 @@ mod repeat;
 mod reserves;
 pub mod source;
 mod timelock;
+mod tokens;
 
 use std::{collections::BTreeMap, fs, net::SocketAddr, num::NonZeroUsize, path::PathBuf, time::Duration};
 
@@ -31,6 +32,7 @@ use crate::{
     cluster::{ClusterFlags, GroupName},
     connect::{Signer, group_view},
     members::trust::members_needed,
+    policy::Document,
     terminal::{Output, Progress, in_words, now},
 };
 
@@ -54,6 +56,8 @@ pub struct BackupJob {
 struct Attempt {
     has_written: bool,
     seen: Option<StateBeforeBackup>,
+    /// The location and the name of the backup, if it succeeded.
+    saved: Option<(BackupLocation, String)>,
 }
 
 impl BackupJob {
@@ -102,6 +106,7 @@ impl BackupJob {
                 json!({"place": place, "name": about.name, "history": history, "auditEntries": audit_entries})
             );
         }
+        attempt.saved = Some((place, about.name));
         Ok(())
     }
 
@@ -114,6 +119,7 @@ impl BackupJob {
         progress: &Progress,
     ) -> Result<(Saved, u64)> {
         let BackupSource { name: group, wallet, manifest, policy, mut signers } = source;
+        let lifted = lifted_by(&policy);
         let members = Vec::from_iter(signers.iter().map(|signer| signer.member.clone()));
         let names = saved::names(place).await?;
         let earlier = earlier(&wallet, place, &names, &members, progress).await?;
@@ -128,16 +134,16 @@ impl BackupJob {
             );
         }
         let before = earlier.as_ref().map(|it| &it.about);
+        let tokens = tokens::accepted_by(&mut signers, before.map_or(&[], |it| &it.tokens)).await?;
         if let Some(before) = before {
             let deliveries = signers.iter_mut().zip(&views);
             join_all(
-                deliveries.map(|(signer, view)| deliver(&before.stops, &policy, signer, view, progress)),
+                deliveries.map(|(signer, view)| deliver(&before.stops, &lifted, signer, view, progress)),
             )
             .await;
         }
-        let forgetful = views.iter().filter(|view| loss::awaits_recovery(view)).count();
         // Declared backups start by themselves wherever the SignerGroup is applied.
-        if forgetful == views.len() && self.every.is_some() {
+        if views.iter().all(loss::awaits_recovery) && self.every.is_some() {
             // A backup of such members would make the next run take a new group for a lost one.
             ensure!(before.is_some(), "the first backup waits until a member is ready");
             loss::check_is_evident(&views, &members)?;
@@ -149,7 +155,7 @@ impl BackupJob {
         }
         let known = earlier.as_ref().map(|it| &it.history);
         let (history, told) = history::gather((wallet.id(), enough), &mut signers, known, progress).await?;
-        // A member that has lost its stops is no witness that there are none.
+        let forgetful = views.iter().filter(|view| !loss::knows_all_stops(view)).count();
         let has_all_stops = told.len() >= enough + forgetful;
         let halt = |it: &GroupAnswer| Some((it.member.clone(), it.halt.as_ref()?.text.clone()));
         let is_held =
@@ -169,10 +175,11 @@ impl BackupJob {
             daa_score: views.iter().map(|it| it.virtual_daa).max().unwrap_or(0),
             group_id: wallet.id(),
             address: wallet.wallet().address().to_string(),
-            stops: stops(&views, earlier.as_ref(), &policy, &history)?,
+            stops: stops(&views, earlier.as_ref(), &lifted, &history)?,
             halts,
             policies,
             previous_policies,
+            tokens,
             members,
         };
         let saved = Saved { about, group: manifest, policy, history };
@@ -267,7 +274,7 @@ fn surplus(
 /// Gives a member the saved stops that it lacks. It refuses those that its policy has lifted.
 async fn deliver(
     saved: &[StopView],
-    policy: &Value,
+    lifted: &[Digest],
     signer: &mut Signer,
     view: &GroupAnswer,
     progress: &Progress,
@@ -278,7 +285,7 @@ async fn deliver(
         match sent {
             Ok(_) => progress.done(format!("sent the saved veto or freeze {hash} to {member}")),
             Err(error) if error.downcast_ref().is_some_and(is_needless_stop) => {}
-            Err(error) if error.downcast_ref().is_some_and(is_unknown_key) && !holds(stop, policy) => {}
+            Err(error) if error.downcast_ref().is_some_and(is_unknown_key) && lifted.contains(&hash) => {}
             // Only an administrator may vouch for a replaced key. The new backup keeps the stop.
             Err(error) if error.downcast_ref().is_some_and(is_unknown_key) => {
                 progress.warn(format!(
@@ -302,10 +309,11 @@ async fn deliver(
 fn stops(
     views: &[GroupAnswer],
     earlier: Option<&Saved>,
-    policy: &Value,
+    lifted: &[Digest],
     history: &History,
 ) -> Result<Vec<StopView>> {
-    let earlier = earlier.into_iter().flat_map(|saved| &saved.about.stops).filter(|stop| holds(stop, policy));
+    let earlier =
+        earlier.into_iter().flat_map(|saved| &saved.about.stops).filter(|stop| !lifted.contains(&stop.hash));
     let all = earlier.chain(views.iter().flat_map(|view| &view.stops));
     let mut all = BTreeMap::from_iter(all.map(|stop| (stop.hash, stop.clone())));
     let ended = history.ended_among(&all.values().filter_map(|stop| stop.ruling.says.event()).collect())?;
@@ -313,9 +321,14 @@ fn stops(
     Ok(all.into_values().collect())
 }
 
-/// Whether the policy has not lifted the stop.
-fn holds(stop: &StopView, policy: &Value) -> bool {
-    !policy["spec"]["lifted"].as_array().is_some_and(|lifted| lifted.contains(&json!(stop.hash)))
+/// The vetoes and freezes that a policy lifts. The policy is a GroupPolicy, even an invalid one, or a signer's file.
+fn lifted_by(policy: &Value) -> Vec<Digest> {
+    let of_signer = || {
+        let file =
+            Document::parse("".as_ref(), policy.to_string().as_bytes(), serde_yaml::to_value(policy)?)?;
+        anyhow::Ok(file.rules()?.restrictions.lifted)
+    };
+    serde_json::from_value(policy["spec"]["lifted"].clone()).or_else(|_| of_signer()).unwrap_or_default()
 }
 
 async fn seals(signers: &mut [Signer], hash: Digest) -> Result<BTreeMap<String, igra_keys::BackupSeal>> {

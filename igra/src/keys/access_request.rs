@@ -22,12 +22,18 @@ pub struct AccessRequest {
 
 impl AccessRequest {
     pub fn of(name: String, group_id: String, access: &Credentials, administered: &[&str]) -> Result<Self> {
+        let approver_key = access.approver()?.context("the approver key is missing")?.public_key();
+        Ok(Self { group_id, approver_key, ..Self::for_tokens(name, access, administered)? })
+    }
+
+    /// A request without a key, which needs no passphrase.
+    pub fn for_tokens(name: String, access: &Credentials, administered: &[&str]) -> Result<Self> {
         let admin =
             |member: &&str| Ok((member.to_string(), TokenHash::of(access.admin_token(member)?.as_bytes())));
         Ok(Self {
             name,
-            group_id,
-            approver_key: access.approver()?.context("the approver key is missing")?.public_key(),
+            group_id: String::new(),
+            approver_key: String::new(),
             api_token: TokenHash::of(access.token()?.as_bytes()),
             halt_token: TokenHash::of(access.halt_token()?.as_bytes()),
             admin_tokens: administered.iter().map(admin).collect::<Result<_>>()?,

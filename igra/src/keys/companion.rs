@@ -133,6 +133,21 @@ impl<'a> CompanionSecret<'a> {
         self.found.is_none()
     }
 
+    /// The S3 settings of the pod. The endpoint comes from `ALLOW`, because an editor may have changed the SignerGroup's.
+    pub fn s3_variables(&self) -> Vec<(String, String)> {
+        let allowed = self.text(ALLOW);
+        let endpoint = allowed.split_whitespace().find_map(|entry| entry.strip_prefix("endpoint="));
+        let region = self.group.spec.backup.as_ref().and_then(|backup| backup.s3.as_ref()?.region.as_deref());
+        // Without an endpoint, the region becomes a part of the host's name.
+        let region =
+            region.filter(|it| it.chars().all(|letter| letter.is_ascii_alphanumeric() || letter == '-'));
+        let declared = [("AWS_ENDPOINT_URL", endpoint), ("AWS_REGION", region)];
+        let declared =
+            declared.into_iter().filter_map(|(key, value)| Some((key.to_owned(), value?.to_owned())));
+        let stored = S3_SECRET_KEYS.into_iter().filter(|key| self.data.contains_key(*key));
+        stored.map(|key| (key.to_owned(), self.text(key))).chain(declared).collect()
+    }
+
     /// Whether this is a backup to that location, with the default settings.
     pub fn is_usual_backup_to(&self, location: &str) -> bool {
         is_usual_backup(self.role, &self.group.spec, location)

@@ -1,11 +1,13 @@
-//! This person's credentials for a group, kept in their configuration folder: API token, halt token and approver key.
+//! This person's credentials for a group, kept in their configuration folder: tokens, approver key and owner key.
 
 use std::{
-    env, fs,
+    env,
+    ffi::OsString,
+    fs,
     io::{ErrorKind, Write},
     os::unix::fs::{OpenOptionsExt, symlink},
     path::{Path, PathBuf},
-    sync::Arc,
+    sync::{Arc, OnceLock},
 };
 
 use anyhow::{Context, Result, bail};
@@ -29,57 +31,95 @@ pub struct Credentials {
     pub folder: PathBuf,
     /// An application has this in place of the files.
     connection: Option<Arc<Connection>>,
+    /// The passphrase of the keys, if the person has entered it for this command.
+    passphrase: OnceLock<Zeroizing<String>>,
 }
 
 const NAME: &str = "name";
 const TOKEN: &str = "api.token";
 const HALT_TOKEN: &str = "halt.token";
+const BACKUP_TOKEN: &str = "backup.token";
 const APPROVER_KEY: &str = "approver.key";
+const OWNER_KEY: &str = "owner.key";
 
 impl Credentials {
     /// The folder belongs to the wallet, whatever the cluster and the namespace are called. A successor has the people of
     /// its predecessor, so its folder is a link to that one.
     pub fn to(group: &SignerGroup, id: GroupId) -> Result<Self> {
-        let ending = |id: GroupId| format!("-{}", &id.to_string()[..8]);
         let folder = configuration()?.join(group.name_any() + &ending(id));
-        let predecessor = group_of(&group.spec).and_then(|wallet| Some(ending(wallet.predecessor()?.id())));
-        if let Some(ending) = predecessor.filter(|_| !folder.exists()) {
-            let mut names =
-                fs::read_dir(configuration()?).into_iter().flatten().flatten().map(|it| it.file_name());
-            if let Some(old) = names.find(|name| name.to_string_lossy().ends_with(&ending)) {
-                symlink(old, &folder).with_context(|| format!("could not create {}", folder.display()))?;
-            }
+        let predecessor = group_of(&group.spec).and_then(|wallet| Some(wallet.predecessor()?.id()));
+        if let Some(old) = predecessor.filter(|_| !folder.exists()).and_then(|id| folder_names(id).next()) {
+            symlink(old, &folder).with_context(|| format!("could not create {}", folder.display()))?;
         }
         Ok(Self::in_folder(folder))
     }
 
     pub fn in_folder(folder: PathBuf) -> Self {
-        Self { folder, connection: None }
+        Self { folder, connection: None, passphrase: OnceLock::new() }
     }
 
     pub fn of(connection: Arc<Connection>) -> Self {
-        Self { folder: connection.file.clone(), connection: Some(connection) }
+        Self { connection: Some(connection.clone()), ..Self::in_folder(connection.file.clone()) }
     }
 
-    /// Creates the missing credentials, including an admin token for each of these members.
+    /// A new key is then encrypted with this passphrase, on any network.
+    pub fn with_passphrase(self, passphrase: Option<Zeroizing<String>>) -> Self {
+        Self { passphrase: passphrase.map(OnceLock::from).unwrap_or_default(), ..self }
+    }
+
+    /// Creates the missing credentials. On mainnet, the approver key is encrypted.
     pub fn make(&self, network: Network, administered: &[&str]) -> Result<()> {
+        self.make_tokens(administered)?;
+        let key = self.folder.join(APPROVER_KEY);
+        if key.exists() {
+            return Ok(());
+        }
+        if network == Network::Mainnet && self.entered().is_none() {
+            _ = self.passphrase.set(Passphrase::for_new_key()?);
+        }
+        Ok(Secret::generate(network).write_with(&key, self.entered())?)
+    }
+
+    /// Creates the missing tokens, including an admin token for each of these members.
+    pub fn make_tokens(&self, administered: &[&str]) -> Result<()> {
         fs::create_dir_all(&self.folder)
             .with_context(|| format!("could not create {}", self.folder.display()))?;
-        for name in [TOKEN, HALT_TOKEN]
+        let admin = administered.iter().map(|member| admin_file(member));
+        [TOKEN, HALT_TOKEN]
             .map(str::to_owned)
             .into_iter()
-            .chain(administered.iter().map(|member| admin_file(member)))
-        {
-            let file = self.folder.join(name);
-            if !file.exists() {
-                write_new(&file, &new_token())?;
-            }
+            .chain(admin)
+            .try_for_each(|name| self.make_token(&name))
+    }
+
+    pub fn make_backup_token(&self) -> Result<Zeroizing<String>> {
+        self.make_token(BACKUP_TOKEN)?;
+        self.read(BACKUP_TOKEN, "")
+    }
+
+    /// `None` for everybody except the creator of the group.
+    pub fn backup_token(&self) -> Option<Zeroizing<String>> {
+        self.read(BACKUP_TOKEN, "").ok()
+    }
+
+    /// The file with this person's key as an owner of the group with this id, if `igra init` has put one here.
+    pub fn owner_key_for(id: GroupId) -> Option<PathBuf> {
+        let home = configuration().ok()?;
+        folder_names(id).map(|name| home.join(name).join(OWNER_KEY)).find(|file| file.exists())
+    }
+
+    /// Keeps a copy of an owner's key file, and returns the path of the copy.
+    pub fn keep_owner_key(&self, original: &Path) -> Result<PathBuf> {
+        let copy = self.folder.join(OWNER_KEY);
+        if !copy.exists() {
+            fs::copy(original, &copy).with_context(|| format!("could not copy {}", original.display()))?;
         }
-        let key = self.folder.join(APPROVER_KEY);
-        if !key.exists() {
-            Secret::generate(network).write_new(&key)?;
-        }
-        Ok(())
+        Ok(copy)
+    }
+
+    /// Opens a key file of this person.
+    pub fn open(&self, key: &Path) -> Result<ApproverKey> {
+        personal::read_with(key, ApproverScheme::Schnorr, self.entered())
     }
 
     /// The name under which the group knows this person.
@@ -129,7 +169,7 @@ impl Credentials {
         if !file.exists() {
             return Ok(None);
         }
-        Ok(Some(personal::read(&file, ApproverScheme::Schnorr)?))
+        self.open(&file).map(Some)
     }
 
     /// The key that the flags name, or else the one of this access.
@@ -147,6 +187,15 @@ impl Credentials {
             Err(KeyError::PasswordNeeded(_)) => Ok(()),
             secret => Ok(secret?.replace(&file, Some(&Passphrase::for_new_key()?))?),
         }
+    }
+
+    fn entered(&self) -> Option<&str> {
+        self.passphrase.get().map(|passphrase| passphrase.as_str())
+    }
+
+    fn make_token(&self, name: &str) -> Result<()> {
+        let file = self.folder.join(name);
+        if file.exists() { Ok(()) } else { write_new(&file, &new_token()) }
     }
 
     fn read(&self, name: &str, flag: &str) -> Result<Zeroizing<String>> {
@@ -170,6 +219,19 @@ impl Credentials {
             Err(error) => Err(error).with_context(|| format!("could not read {}", file.display())),
         }
     }
+}
+
+fn ending(id: GroupId) -> String {
+    format!("-{}", &id.to_string()[..8])
+}
+
+/// The folders with credentials for the group with this id.
+fn folder_names(id: GroupId) -> impl Iterator<Item = OsString> {
+    let entries = configuration().ok().and_then(|home| fs::read_dir(home).ok()).into_iter().flatten();
+    entries
+        .flatten()
+        .map(|it| it.file_name())
+        .filter(move |name| name.to_string_lossy().ends_with(&ending(id)))
 }
 
 fn admin_file(member: &str) -> String {

@@ -44,10 +44,20 @@ impl From<Scheme> for ApproverScheme {
 }
 
 pub fn read(file: &Path, scheme: ApproverScheme) -> Result<ApproverKey> {
+    read_with(file, scheme, None)
+}
+
+/// The same, but it tries a passphrase that the person has entered already.
+pub fn read_with(file: &Path, scheme: ApproverScheme, entered: Option<&str>) -> Result<ApproverKey> {
     if let Some(key) = ApproverKey::read_pem(file)? {
         return Ok(key);
     }
-    Ok(ApproverKey::from_secret(scheme, &secret(file)?, &file.display().to_string())?)
+    let opened = entered.and_then(|passphrase| Secret::read_with(file, Some(passphrase)).ok());
+    Ok(ApproverKey::from_secret(
+        scheme,
+        &opened.map_or_else(|| secret(file), Ok)?,
+        &file.display().to_string(),
+    )?)
 }
 
 pub fn secret(file: &Path) -> Result<Secret> {

@@ -3,7 +3,8 @@
 use std::{collections::BTreeSet, path::Path};
 
 use anyhow::{Context, Result, bail};
-use igra_config::{Role, TokenEntry, TokensFile};
+use igra_api::AcceptedToken;
+use igra_config::{Role, TokenEntry, TokenHash, TokensFile};
 use igra_crds::{SignerGroup, TOKENS_FILE};
 use k8s_openapi::{ByteString, api::core::v1::Secret};
 use kube::{Api, ResourceExt, api::PostParams};
@@ -13,7 +14,7 @@ use serde_json::json;
 use crate::{
     cluster::Cluster,
     keys::{
-        access_request::{AccessRequest, halt_name},
+        access_request::{AccessRequest, halt_name, token_entry},
         credentials::Credentials,
     },
 };
@@ -47,12 +48,26 @@ impl Tokens {
         Ok(Self { api, secret, file })
     }
 
-    /// A new Secret with the hashes of one person's tokens.
-    pub fn first(name: &str, person: String, access: &Credentials, administered: &[&str]) -> Result<Secret> {
-        let file = serde_yaml::to_string(
-            &json!({"tokens": AccessRequest::of(person, String::new(), access, administered)?.entries()}),
-        )?;
-        Ok(serde_json::from_value(json!({"metadata": {"name": name}, "stringData": {TOKENS_FILE: file}}))?)
+    /// A new Secret with the hashes of its creator's tokens, and with those of the others that are valid beside them.
+    pub fn first(
+        name: &str,
+        (person, access): (String, &Credentials),
+        administered: &[&str],
+        others: &[AcceptedToken],
+    ) -> Result<Secret> {
+        let hash = TokenHash::of(access.make_backup_token()?.as_bytes());
+        let for_backups = token_entry(&backup_name(&person), hash, &[Role::Read]);
+        let mut own = AccessRequest::for_tokens(person, access, administered)?.entries();
+        own.push(for_backups);
+        let mut file = File { tokens: own.iter().map(serde_yaml::to_value).collect::<Result<_, _>>()? };
+        for other in others {
+            file.tokens.push(serde_yaml::to_value(other)?);
+            if file.entries().is_err() {
+                file.tokens.pop();
+            }
+        }
+        let text = serde_yaml::to_string(&file)?;
+        Ok(serde_json::from_value(json!({"metadata": {"name": name}, "stringData": {TOKENS_FILE: text}}))?)
     }
 
     /// Fails if somebody else has changed the Secret meanwhile.
@@ -101,10 +116,14 @@ impl File {
 
     /// Removes a user's tokens, and returns their names. One with other roles than its name says is somebody else's.
     pub fn remove(&mut self, user: &str) -> Result<Vec<String>> {
-        let extras = [(halt_name(user), Role::Halt), (format!("{user}-page"), Role::Read)];
+        let extras: [(_, &[Role]); 3] = [
+            (halt_name(user), &[Role::Halt]),
+            (format!("{user}-page"), &[Role::Read]),
+            (backup_name(user), &[Role::Read, Role::Backup]),
+        ];
         let is_theirs = |entry: &TokenEntry| {
             entry.name == user
-                || extras.iter().any(|(name, role)| entry.name == *name && entry.roles == [*role])
+                || extras.iter().any(|(name, roles)| entry.name == *name && entry.roles == *roles)
         };
         let names =
             BTreeSet::from_iter(self.entries()?.into_iter().filter(is_theirs).map(|entry| entry.name));
@@ -113,10 +132,12 @@ impl File {
     }
 }
 
+fn backup_name(person: &str) -> String {
+    format!("{person}{}", TokenEntry::BACKUP_SUFFIX)
+}
+
 #[cfg(test)]
 mod tests {
-    use igra_config::TokenHash;
-
     use super::*;
 
     fn entry(name: &str, token: &str) -> TokenEntry {

@@ -1,14 +1,17 @@
-//! Adds a recipient or an approver to a policy's file, and keeps the file's comments and signatures.
+//! Adds a recipient or an approver to a policy's file, and keeps the file's comments. A sole owner also signs it.
 
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, anyhow, bail, ensure};
-use igra_config::{Approver, PolicyFile, SignedPolicy, text};
+use igra_config::{Approver, Binding, PolicyFile, SignedPolicy, text};
 use igra_events::list;
 use igra_group::{GroupId, Network};
 use serde_yaml::Value;
 
-use super::{Document, edit, file};
+use super::{
+    Document, describe, edit, file,
+    owner::{SoleOwner, serial_after},
+};
 use crate::terminal::{Progress, shell_word};
 
 /// A policy's file, with additions that are not saved yet.
@@ -27,6 +30,8 @@ pub struct CheckedChange {
     change: Change,
     /// `None` if the file has all additions already.
     text: Option<String>,
+    /// The new policy in that text, if this person has signed it.
+    signed: Option<(SoleOwner, SignedPolicy)>,
 }
 
 impl Change {
@@ -104,7 +109,7 @@ impl Change {
 
     pub fn check(self) -> Result<CheckedChange> {
         if self.after == self.before {
-            return Ok(CheckedChange { change: self, text: None });
+            return Ok(CheckedChange { change: self, text: None, signed: None });
         }
         let place = self.file.display();
         if let Some(begun) = self.signed.as_ref().filter(|it| it.lacks() > 0 && !it.signed_by().is_empty()) {
@@ -114,16 +119,33 @@ impl Change {
                 begun.signed_by().join(", ")
             );
         }
-        let (old, wanted) =
+        let (old, mut wanted) =
             (text::decode(&self.content), file::without_fields_of_cluster(self.after.clone()));
+        let changed = Document::parse(&self.file, serde_yaml::to_string(&wanted)?.as_bytes(), wanted.clone());
+        let signed = self.sign(changed.context("the changed policy would be invalid")?)?;
+        if let Some((_, signed)) = &signed {
+            wanted["spec"]["signed"] = signed.to_yaml().into();
+        }
         let text = edit::keeping_layout(&old, &wanted)
             .filter(|text| text.matches('#').count() >= old.matches('#').count())
             .with_context(|| {
                 format!("the change does not fit into the layout of {place}: edit it by hand")
             })?;
-        Document::parse(&self.file, text.as_bytes(), wanted)
-            .context("the changed policy would be invalid")?;
-        Ok(CheckedChange { change: self, text: Some(text) })
+        Ok(CheckedChange { change: self, text: Some(text), signed })
+    }
+
+    /// Signs only if this command's additions are all that differs from the person's last signed policy.
+    fn sign(&self, changed: Document) -> Result<Option<(SoleOwner, SignedPolicy)>> {
+        let last = self.signed.as_ref().filter(|it| it.rules(&self.file).is_ok_and(|it| it == self.rules));
+        let (Some(last), Document::Resource { rules, .. }) = (last, changed) else { return Ok(None) };
+        let Some(owner) = SoleOwner::of_last(last)? else { return Ok(None) };
+        let binding = Binding { serial: serial_after(last)?, ..last.binding().clone() };
+        let mut signed = SignedPolicy::new(binding, &rules, last.owners().clone());
+        let changes = describe::changes((&signed, &rules), (last, &self.rules)).split_off(1);
+        eprintln!("You sign these changes to {}:", describe::name(last));
+        changes.iter().for_each(|line| eprintln!("{}", text::visible(line)));
+        owner.sign(&mut signed)?;
+        Ok(Some((owner, signed)))
     }
 
     fn spec(&mut self) -> &mut Value {
@@ -148,6 +170,12 @@ impl CheckedChange {
             progress.done(format!("{place} already has this change"));
             return Ok(());
         };
+        if let Some((owner, signed)) = &self.signed {
+            file::write_text(file, text, content)?;
+            owner.remember(signed);
+            progress.done(format!("changed and signed {place}. Next, apply it: kubectl apply -f {place}"));
+            return Ok(());
+        }
         // The suffix keeps `kubectl apply -f DIR` from applying the copy.
         let old = signed.as_ref().filter(|it| it.lacks() == 0).map(|_| file.with_added_extension("old"));
         // After an earlier edit, the file's rules are no longer the signed ones.

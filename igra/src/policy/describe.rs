@@ -130,26 +130,8 @@ fn former_line(line: &Above, rules: &PolicyFile, old: &PolicyFile) -> Option<Str
 }
 
 /// Warns of an approval tier that holds fewer payments than it seems to.
-pub fn idle_line(line: &Above, rules: &PolicyFile) -> Vec<String> {
-    let amount = line.amount.0;
-    if rules.amount.max_sompi.is_some_and(|max| max <= amount) {
-        return vec![format!(
-            "Warning: no payment may be above {amount}, so the approval tier for that amount never applies."
-        )];
-    }
-    let is_enough = |source: &&SourceRule| {
-        let Some(api) = source.api() else { return false };
-        let among = api.approvers.iter().filter(|name| line.approvers.contains(name)).count();
-        line.wait.is_none() && among.min(api.approvals.into()) >= usize::from(line.approvals)
-    };
-    let warning = |source: &SourceRule| {
-        format!(
-            "Warning: the approvers who sign a request of the source {} can satisfy the approval tier above \
-             {amount} without anyone else.",
-            source.name
-        )
-    };
-    rules.sources.iter().filter(is_enough).map(warning).collect()
+fn idle_line(line: &Above, rules: &PolicyFile) -> Vec<String> {
+    igra_crds::checklist::why_idle(line, rules).iter().map(|why| format!("Warning: {why}.")).collect()
 }
 
 /// During the timelock, a request needs a proof that both policies accept.

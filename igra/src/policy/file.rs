@@ -3,7 +3,7 @@
 use std::{fs, path::Path};
 
 use anyhow::{Context, Result, anyhow, ensure};
-use igra_config::{PolicyFile, SignedPolicy, text};
+use igra_config::{PolicyFile, SIGNED_POLICY_FILE, SignedPolicy, text};
 use igra_crds::{
     GroupPolicy,
     convert::{rules_of, signed_policy},
@@ -31,12 +31,20 @@ pub enum Document {
 }
 
 impl Document {
+    /// The rules that the file states. A signed text counts only if there is nothing else.
+    pub fn rules(&self) -> Result<PolicyFile> {
+        match self {
+            Self::Rules(rules) | Self::Resource { rules, .. } => Ok(rules.clone()),
+            Self::Signed(signed) => Ok(signed.rules(SIGNED_POLICY_FILE.as_ref())?),
+        }
+    }
+
     pub fn read(file: &Path) -> Result<Self> {
         let (content, yaml) = read_yaml(file)?;
         Self::parse(file, &content, yaml)
     }
 
-    pub(super) fn parse(file: &Path, content: &[u8], yaml: Value) -> Result<Self> {
+    pub fn parse(file: &Path, content: &[u8], yaml: Value) -> Result<Self> {
         if !yaml["signatures"].is_null() {
             return Ok(Self::Signed(SignedPolicy::parse(file, content)?));
         }

@@ -2,20 +2,35 @@
 
 use std::{
     collections::{BTreeMap, BTreeSet},
-    path::Path,
+    path::{Path, PathBuf},
 };
 
 use anyhow::{Context, Result, ensure};
-use igra_config::{Config, text};
+use igra_config::{Config, MemberConfig, SIGNED_POLICY_FILE, text};
 use igra_crds::{
     SignerGroup, SignerGroupSpec,
     convert::{group_of, local_nodes},
 };
 use igra_group::Group;
 use serde::Deserialize;
+use serde_json::json;
 use serde_yaml::{Deserializer, Value};
 
 use crate::policy::file::read_yaml;
+
+/// A `config.yaml` does not name its group.
+const NAMELESS: &str = "group";
+/// The settings that a `config.yaml` and a SignerGroup spell alike.
+const OF_THE_WALLET: [&str; 8] = [
+    "network",
+    "signatureScheme",
+    "threshold",
+    "quorum",
+    "depths",
+    "predecessor",
+    "scriptOrder",
+    "expectedAddress",
+];
 
 /// For the public key of each member, its Kaspa nodes.
 pub type NodesByMember = BTreeMap<String, BTreeSet<String>>;
@@ -34,6 +49,38 @@ pub fn read(file: &Path) -> Result<(Group, NodesByMember)> {
         .key
         .to_string();
     Ok((group, [(key, config.kaspa_node.endpoints.into_iter().collect())].into()))
+}
+
+/// The same for either kind of file. A `config.yaml` gives a SignerGroup with the name `group`.
+pub fn as_resource(file: &Path) -> Result<(SignerGroup, Group)> {
+    if !manifests(file)?.is_empty() {
+        return resource(file);
+    }
+    let config = Config::load_with(file, [])?;
+    let secret = |name: &str| json!({"name": format!("{NAMELESS}-{name}")});
+    let member = |member: &MemberConfig| {
+        let node = (member.name == config.member).then(|| json!({"endpoints": config.kaspa_node.endpoints}));
+        let local = json!({"keySecretRef": secret(&member.name), "kaspaNode": node});
+        json!({"name": member.name, "publicKey": member.public_key, "transportId": member.transport_id, "local": local})
+    };
+    let api = json!({
+        "tokensSecretRef": config.api.tokens_file.as_ref().map(|_| secret("tokens")),
+        "tlsSecretRef": config.api.tls.as_ref().map(|_| secret("tls")),
+    });
+    let mut spec = json!(config);
+    spec.as_object_mut()
+        .into_iter()
+        .for_each(|fields| fields.retain(|name, _| OF_THE_WALLET.contains(&name.as_str())));
+    (spec["members"], spec["api"]) = (config.members.iter().map(member).collect(), api);
+    spec["policyRef"] = json!({"name": NAMELESS});
+    Ok((SignerGroup::new(NAMELESS, serde_json::from_value(spec)?), config.group()?))
+}
+
+/// The file from which the member with this `config.yaml` reads its policy.
+pub fn policy_of(file: &Path) -> Result<PathBuf> {
+    let unsigned = Config::load_with(file, [])?.policy_file;
+    let signed = unsigned.with_file_name(SIGNED_POLICY_FILE);
+    Ok(if signed.exists() { signed } else { unsigned })
 }
 
 pub fn resource(file: &Path) -> Result<(SignerGroup, Group)> {

@@ -30,7 +30,7 @@ use crate::{
             self,
             state::{is_suspended, is_suspended_in_json},
         },
-        validate::{self, Problem, ValidGroup},
+        validate::{self, Problem, ValidGroup, new_group},
         wallets::wallet_of,
     },
 };
@@ -222,7 +222,13 @@ impl Operator {
     ) -> Result<ValidGroup, Vec<Problem>> {
         let valid = match policy.map(|found| &found.0) {
             Some(Err(unreadable)) => Err(vec![validate::unreadable_policy(object, unreadable)]),
-            Some(Ok(policy)) => validate::validate(object, Some(policy), &self.images),
+            Some(Ok(policy)) => validate::validate(object, Some(policy), &self.images).and_then(|valid| {
+                let has_objects = || {
+                    self.has_any(object, Kind::StatefulSet, build::set_name)
+                        || self.has_any(object, Kind::PersistentVolumeClaim, build::claim_name)
+                };
+                new_group::check(object, &valid.group, policy, has_objects).map(|()| valid)
+            }),
             None => validate::validate(object, None, &self.images),
         };
         match self.wallet_is_taken(object) {
@@ -242,9 +248,7 @@ impl Operator {
             )
         } else {
             // If this group runs already, it keeps the wallet.
-            let set = |member: &MemberSpec| build::set_name(&key.name, &member.name);
-            let runs = |set: String| self.cache.version(Kind::StatefulSet, &key.sibling(&set)).is_some();
-            if object.spec.members.iter().map(set).any(runs) {
+            if self.has_any(object, Kind::StatefulSet, build::set_name) {
                 return None;
             }
             let pod = self.cache.signers.foreign_pod(&wallet.to_string(), &key)?;
@@ -253,6 +257,13 @@ impl Operator {
             )
         };
         Some(Problem { field: "spec.members".to_owned(), what, reason: Reason::WalletTaken })
+    }
+
+    /// Whether any member has its object of this kind.
+    fn has_any(&self, object: &SignerGroup, kind: Kind, name: fn(&str, &str) -> String) -> bool {
+        let key = Key::of(object);
+        let mut names = object.spec.members.iter().map(|member| name(&key.name, &member.name));
+        names.any(|name| self.cache.version(kind, &key.sibling(&name)).is_some())
     }
 
     fn applier<'a>(&'a self, group: &'a ValidGroup) -> Applier<'a> {

@@ -2,6 +2,7 @@
 //! These are pure functions.
 
 pub(crate) mod member;
+pub(crate) mod new_group;
 #[cfg(test)]
 mod signed_tests;
 #[cfg(test)]

@@ -116,6 +116,27 @@ async fn deletions(stage: &Stage) -> Result<()> {
     })
     .await?;
 
+    let (secrets, tls) = (ground.api::<Secret>(), json!({"name": "treasury-tls"}));
+    let declared = json!({"spec": {"api": {"tlsSecretRef": tls}, "backup": {"to": "s3://backups"}}});
+    ground.merge::<SignerGroup>("treasury", declared).await?;
+    for name in ["treasury-tokens", "treasury--backup", "treasury-tls", "treasury--relayer", "web"] {
+        secrets
+            .create(&PostParams::default(), &serde_json::from_value(json!({"metadata": {"name": name}}))?)
+            .await?;
+    }
+    for name in ["treasury-tokens", "treasury--backup"] {
+        refused("cannot restart without this Secret", async || secrets.delete(name, &trial).await).await?;
+    }
+    for name in ["treasury-tls", "treasury--relayer", "web"] {
+        secrets.delete(name, &trial).await?;
+    }
+    let self_signed = json!({"metadata": {"annotations": {"igra.dev/self-signed": "11"}}});
+    ground.merge::<Secret>("treasury-tls", self_signed).await?;
+    refused("cannot restart without this Secret", async || secrets.delete("treasury-tls", &trial).await)
+        .await?;
+    ground.merge::<Secret>("treasury-tls", confirmation("treasury-tls")).await?;
+    secrets.delete("treasury-tls", &trial).await?;
+
     // The keys and volumes outlive their group, and so does their guard.
     stage.with_operator(ground.condition("treasury", "Synced", "True", "UpToDate")).await?;
     ground.delete_group("treasury").await?;

@@ -11,6 +11,7 @@ mod health;
 mod inheritance;
 mod kaspa_nodes;
 mod keys;
+mod mainnet;
 mod payments;
 mod platforms;
 mod pod_bounds;
@@ -51,6 +52,7 @@ pub fn all() -> Vec<(&'static str, Case)> {
     cases.extend(fleet::cases());
     cases.extend(repair::cases());
     cases.extend(guards::cases());
+    cases.extend(mainnet::cases());
     cases.extend(health::cases());
     cases.extend(payments::cases());
     cases.extend(keys::cases());

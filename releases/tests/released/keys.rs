@@ -85,6 +85,21 @@ fn the_backup_of_a_wrapped_member_opens_without_vault_and_can_lose_its_mark() {
 }
 
 #[test]
+fn a_key_backup_keeps_its_certificate_when_its_keys_are_replaced() {
+    let (folder, passphrase) = (tempfile::tempdir().unwrap(), Some("correct horse battery staple"));
+    let file = folder.path().join("backup.yaml");
+    std::fs::copy(frozen::today("releases/formats/0.5/key-backup-certificate.yaml"), &file).unwrap();
+    let backup = Backup::read(&file).unwrap();
+    let secrets = backup.open(passphrase).unwrap();
+
+    backup.replace_keys(&secrets, passphrase, &file).unwrap();
+
+    let pem = Backup::read(&file).unwrap().certificate(passphrase).unwrap().unwrap();
+    assert!(pem.contains("BEGIN CERTIFICATE") && pem.contains("BEGIN PRIVATE KEY"));
+    assert!(!frozen::text(&file).contains("BEGIN"));
+}
+
+#[test]
 #[ignore = "needs Vault; cargo xtask test --only long-tests"]
 fn a_wrapped_key_file_unwraps_with_its_transit_key() {
     let (vault, files) = (Vault::start().unwrap(), frozen::today("releases/formats/0.2/wrapped-1"));

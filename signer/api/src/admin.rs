@@ -137,6 +137,29 @@ pub struct Seal {
     pub signature: String,
 }
 
+/// The tokens that a member accepts. The list is empty if its API requires none.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
+#[non_exhaustive]
+pub struct AcceptedTokens {
+    /// The entries of `tokens.yaml`, without those of other members.
+    pub tokens: Vec<AcceptedToken>,
+}
+
+/// An entry of `tokens.yaml`.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema, new)]
+#[non_exhaustive]
+pub struct AcceptedToken {
+    /// The name of the token's holder.
+    pub name: String,
+    /// The one member that accepts the token. Absent if all members do.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub member: Option<String>,
+    /// `sha256:` and the token's hash in hex.
+    pub hash: String,
+    /// The token's roles, such as `read`.
+    pub roles: Vec<String>,
+}
+
 /// The last backup that was reported to this member.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[schemars(rename = "Last")]
@@ -144,7 +167,7 @@ pub struct Seal {
 pub struct LastBackup {
     /// When the last backup was recorded. Null if none was.
     pub saved: Option<UnixSeconds>,
-    /// Changes with each cancel, veto, freeze, halt, resume, policy change and restart, so that a backup can follow.
+    /// Changes with each cancel, veto, freeze, halt, resume, restart, and change of the policy or the tokens, so that a backup can follow.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[new(default)]
     pub revision: Option<String>,

@@ -41,8 +41,9 @@ mod values;
 mod wallet;
 
 pub use admin::{
-    AdminRequest, ClearHalt, CommandReceipt, Compaction, HaltAnswer, LastBackup, PolicyConfirmation,
-    SavedStop, Seal, SealRequest, StoreCopy, SuccessorConfirmation, UnpaidIds,
+    AcceptedToken, AcceptedTokens, AdminRequest, ClearHalt, CommandReceipt, Compaction, HaltAnswer,
+    LastBackup, PolicyConfirmation, SavedStop, Seal, SealRequest, StoreCopy, SuccessorConfirmation,
+    UnpaidIds,
 };
 pub use audit::{AuditHeader, AuditItem, AuditPage, AuditQuery};
 pub use budgets::{Budget, Budgets, Fate, Holding, Simulated, Window};

@@ -3,7 +3,7 @@
 use std::{borrow::Cow, marker::PhantomData};
 
 use hyper::Method;
-use igra_config::Role::{self, Admin, Halt, Read, Submit};
+use igra_config::Role::{self, Admin, Backup, Halt, Read, Submit};
 use igra_core::Ruling;
 use igra_events::{
     RequestJson, Submission,
@@ -15,12 +15,13 @@ use serde_json::Value;
 
 use self::Callers::{AtTheSocket, Everybody, With};
 use crate::{
-    AccountDeposits, AdminRequest, AuditPage, AuditQuery, Budgets, Capacity, ClearHalt, CommandReceipt,
-    Compaction, ConsolidationQuery, Consolidations, DepositsQuery, EventAnswer, EventPage, EventQuery,
-    FeedPage, FeedQuery, GroupAnswer, HaltAnswer, Health, HistoryComplete, HistoryPage, HistoryQuery,
-    HistoryUpload, Identity, ImportReceipt, LastBackup, PolicyAnswer, PolicyConfirmation, ProvisionalPage,
-    ProvisionalQuery, Receipt, RequestImport, RequestQuery, RulingReceipt, SavedStop, Seal, SealRequest,
-    Simulated, Stops, StoreCopy, SuccessorConfirmation, UnpaidIds, Verbatim, WalletActivity, WalletAnswer,
+    AcceptedTokens, AccountDeposits, AdminRequest, AuditPage, AuditQuery, Budgets, Capacity, ClearHalt,
+    CommandReceipt, Compaction, ConsolidationQuery, Consolidations, DepositsQuery, EventAnswer, EventPage,
+    EventQuery, FeedPage, FeedQuery, GroupAnswer, HaltAnswer, Health, HistoryComplete, HistoryPage,
+    HistoryQuery, HistoryUpload, Identity, ImportReceipt, LastBackup, PolicyAnswer, PolicyConfirmation,
+    ProvisionalPage, ProvisionalQuery, Receipt, RequestImport, RequestQuery, RulingReceipt, SavedStop, Seal,
+    SealRequest, Simulated, Stops, StoreCopy, SuccessorConfirmation, UnpaidIds, Verbatim, WalletActivity,
+    WalletAnswer,
 };
 
 /// Defines a constant for each route, and [`all`]. After its path, a route has its [`Callers`] and its [`Priority`].
@@ -104,9 +105,11 @@ routes! {
     /// Confirms that this member has the latest policy that the owners signed
     CONFIRM_POLICY: POST "/v1/policy/confirm", AtTheSocket, AdminCommand, PolicyConfirmation => GroupAnswer;
     /// Signs the hash of a backup of the group
-    SEAL_BACKUP: POST "/v1/backups/seal", With(Read), Read, SealRequest => Seal;
+    SEAL_BACKUP: POST "/v1/backups/seal", With(Backup), Read, SealRequest => Seal;
     /// Records that a backup of the group was saved
-    NOTE_BACKUP: POST "/v1/backups", With(Read), Read, () => LastBackup;
+    NOTE_BACKUP: POST "/v1/backups", With(Backup), Read, () => LastBackup;
+    /// Lists the hashes of the tokens that this member accepts, so that a recovery can restore them
+    TOKENS: GET "/v1/backups/tokens", With(Backup), Read, () => AcceptedTokens;
     /// Returns the time of the group's last backup
     LAST_BACKUP: GET "/v1/backups", With(Read), Read, () => LastBackup;
     /// Imports payment requests from another audit log, so that the feed can show their ids

@@ -57,6 +57,8 @@ pub enum Role {
     Halt,
     /// May do everything at one member.
     Admin,
+    /// May have a backup signed, record that it was saved, and list the hashes of the tokens for it.
+    Backup,
 }
 
 impl Role {
@@ -64,6 +66,11 @@ impl Role {
     pub fn as_str(self) -> &'static str {
         self.into()
     }
+}
+
+impl TokenEntry {
+    /// With this end of its name, a token whose only role is `read` also has the role `backup`.
+    pub const BACKUP_SUFFIX: &str = "-backup";
 }
 
 impl TokensFile {
@@ -163,9 +170,13 @@ struct WrittenEntry {
 impl WrittenEntry {
     /// The entry, or the wrong key and the reason.
     fn checked(self) -> Result<TokenEntry, (&'static str, &'static str)> {
-        let Self { name, member, hash, token, roles } = self;
+        let Self { name, member, hash, token, mut roles } = self;
         if roles.is_empty() {
-            return Err(("roles", "at least one is needed: submit, read, halt or admin"));
+            return Err(("roles", "at least one is needed: submit, read, halt, backup or admin"));
+        }
+        // Members of 0.4 share this file, and reject a role that they do not know.
+        if roles == [Role::Read] && name.ends_with(TokenEntry::BACKUP_SUFFIX) {
+            roles.push(Role::Backup);
         }
         match (hash, token) {
             (Some(_), None) if roles.contains(&Role::Admin) && member.is_none() => Err((
@@ -198,7 +209,7 @@ fn without_orders(roles: &[Role]) -> Vec<Role> {
 fn unreadable(path: &Path, error: &serde_yaml::Error) -> Problem {
     let place = error.location().map(|at| (at.line(), at.column()));
     let what = "expected a list \"tokens\" of entries with a name, a hash (\"sha256:\" followed by 64 hex \
-                digits) and roles (submit, read, halt or admin)";
+                digits) and roles (submit, read, halt, backup or admin)";
     Problem { place, ..Problem::at(path, "", what) }
 }
 

@@ -40,6 +40,9 @@ pub struct Backup {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub wrapped: bool,
     keys: StoredKeys,
+    /// The self-signed certificate of the group's API and its key, so that applications still trust a recovered group.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    certificate: Option<StoredKeys>,
 }
 
 /// The public data that is needed to create a group again.
@@ -74,7 +77,7 @@ pub struct Entry {
     pub kaspawallet: Option<Seat>,
 }
 
-/// The texts of the two key files, one after the other.
+/// The texts of two key files, or of a certificate and its key, one after the other.
 #[derive(Deserialize, Serialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 enum StoredKeys {
@@ -172,6 +175,7 @@ impl Backup {
             kaspawallet: None,
             wrapped: false,
             keys: StoredKeys::of(secrets, passphrase),
+            certificate: None,
         })
     }
 
@@ -182,16 +186,36 @@ impl Backup {
 
     /// Returns the secrets, after checking them against the public keys in the file.
     pub fn open(&self, passphrase: Option<&str>) -> Result<MemberSecrets, BackupError> {
-        let text = match &self.keys {
-            StoredKeys::Plain(text) => text.clone(),
-            StoredKeys::Encrypted(keys) => keys.open(passphrase.ok_or(BackupError::PassphraseNeeded)?)?,
-        };
+        let text = self.keys.open(passphrase)?;
         let (signing, transport) = text.split_once("\n\n").ok_or(BackupError::OtherKeys)?;
         let secret = |text: &str| Secret::parse(text.as_bytes()).ok_or(BackupError::OtherKeys);
         let secrets = MemberSecrets::new(secret(signing)?, secret(transport)?);
         let is_same = secrets.public_key()?.to_string() == self.public_key
             && secrets.transport_id().to_string() == self.transport_id;
         if is_same { Ok(secrets) } else { Err(BackupError::OtherKeys) }
+    }
+
+    /// Whether [`Backup::certificate`] has anything to open.
+    pub fn has_certificate(&self) -> bool {
+        self.certificate.is_some()
+    }
+
+    /// The text that [`Backup::add_certificate`] has stored, if any.
+    pub fn certificate(&self, passphrase: Option<&str>) -> Result<Option<Zeroizing<String>>, BackupError> {
+        self.certificate.as_ref().map(|stored| stored.open(passphrase)).transpose()
+    }
+
+    /// Adds a certificate and its key to the file from which this backup was read, under the passphrase of its keys. The
+    /// file is replaced atomically.
+    pub fn add_certificate(
+        mut self,
+        pem: &str,
+        passphrase: Option<&str>,
+        file: &Path,
+    ) -> Result<(), BackupError> {
+        self.open(passphrase)?;
+        self.certificate = Some(StoredKeys::new(Zeroizing::new(pem.to_owned()), passphrase));
+        self.replace_target(file)
     }
 
     /// Reads a backup file. It needs no passphrase, because only [`Backup::open`] decrypts and checks the keys.
@@ -288,9 +312,20 @@ impl StoredKeys {
         let text = Zeroizing::new(
             [secrets.signing().text().as_str(), secrets.transport().text().as_str()].join("\n"),
         );
+        Self::new(text, passphrase)
+    }
+
+    fn new(text: Zeroizing<String>, passphrase: Option<&str>) -> Self {
         match passphrase {
             Some(passphrase) => Self::Encrypted(Encrypted::new(&text, passphrase)),
             None => Self::Plain(text),
+        }
+    }
+
+    fn open(&self, passphrase: Option<&str>) -> Result<Zeroizing<String>, BackupError> {
+        match self {
+            Self::Plain(text) => Ok(text.clone()),
+            Self::Encrypted(keys) => keys.open(passphrase.ok_or(BackupError::PassphraseNeeded)?),
         }
     }
 }

@@ -96,6 +96,7 @@ pub fn router() -> Router<Shared> {
             .layer(DefaultBodyLimit::max(confirm_policy::MAX_BODY_BYTES)),
         serve(routes::SEAL_BACKUP, backups::seal),
         serve(routes::NOTE_BACKUP, backups::note),
+        serve(routes::TOKENS, backups::tokens),
         serve(routes::LAST_BACKUP, backups::last),
         serve(routes::IMPORT_REQUESTS, import_requests::import),
         serve(routes::COPY_STORE, database::back_up),

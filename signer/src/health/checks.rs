@@ -143,8 +143,9 @@ impl Checks {
             let check = Check::timed(OWNERS, async { owners(&signed, known.needs_confirmation) }).await;
             checks.push(check.with(DELAYED_UNTIL, signed.delayed_until.map(|until| until.0)));
         }
-        if let Some(freeze) = known.freeze {
-            checks.push(Check::timed(FROZEN, async { (CheckStatus::Warn, freeze) }).await);
+        if known.is_frozen {
+            let message = "a guardian has frozen the group, until a new policy lifts the freeze";
+            checks.push(Check::timed(FROZEN, async { (CheckStatus::Warn, message.to_owned()) }).await);
         }
         if let Some(high) = known.high_fee_rate {
             let check = Check::timed("fee-rate", async { (CheckStatus::Warn, high.to_string()) }).await;

@@ -5,8 +5,8 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use igra_api::HealthCheck;
 use igra_config::health::Remedy;
 use igra_core::{
-    Awaited, GroupView, HighFeeRate, Missing, PredecessorView, QuarantineView, SignedPolicyView,
-    SuccessorView, Trouble,
+    Awaited, GroupView, Halt, HighFeeRate, Missing, PredecessorView, QuarantineView, SignedPolicyView, Stop,
+    StopKind, SuccessorView, Trouble,
 };
 
 /// The main loop writes this state, and the health checks read it.
@@ -37,8 +37,7 @@ pub(crate) struct LoopSnapshot {
     pub(crate) lacks_history: bool,
     /// With an exhausted approval counter, the signer can approve nothing.
     pub(crate) is_approval_counter_exhausted: bool,
-    /// Who has frozen the group and why, if a guardian has.
-    pub(crate) freeze: Option<String>,
+    pub(crate) is_frozen: bool,
     pub(crate) signed_policy: Option<SignedPolicyView>,
     pub(crate) high_fee_rate: Option<HighFeeRate>,
     pub(crate) policy_hash: String,
@@ -66,10 +65,8 @@ impl LoopHealth {
         let successor = view.successor.as_ref().filter(|successor| !successor.confirmed).map(unconfirmed);
         let is_stranded = view.history.migrated && view.successor.is_none();
         let own = view.members.iter().find(|member| member.index == view.me);
-        let freeze =
-            view.freezes().next().map(|stop| format!("{stop}; it ends when the policy lifts {}", stop.hash));
         *self.known() = LoopSnapshot {
-            halt: view.halt.as_ref().map(|halt| format!("halted ({}): {}", halt.cause.as_str(), halt.text)),
+            halt: view.halt.as_ref().map(|halt| describe_halt(halt, &view.halt_stops)),
             halt_remedy: HealthCheck::remedy_for(&view.halt_stops),
             is_copy: view.quarantine.as_ref().is_some_and(|quarantine| quarantine.copy),
             quarantine: view.quarantine.as_ref().map(|it| describe_quarantine(it, view.halt.is_some())),
@@ -79,7 +76,7 @@ impl LoopHealth {
             predecessor: view.predecessor.as_ref().filter(|from| from.begun.is_none()).map(awaits),
             lacks_history: own.is_some_and(|own| own.trouble == Some(Trouble::LacksHistory)),
             is_approval_counter_exhausted: view.promise == u64::MAX,
-            freeze,
+            is_frozen: view.freezes().next().is_some(),
             signed_policy: view.signed_policy.clone(),
             high_fee_rate,
             policy_hash: policy_hash.to_owned(),
@@ -96,6 +93,13 @@ impl LoopHealth {
     fn known(&self) -> MutexGuard<'_, LoopSnapshot> {
         self.0.lock().expect("nothing panics while it holds these texts")
     }
+}
+
+/// `/health` needs no token, so it shows neither who has halted the signer nor why.
+fn describe_halt(halt: &Halt, stops: &[Stop]) -> String {
+    let is_by_person = stops.iter().any(|stop| stop.kind == StopKind::Halt);
+    let text = if is_by_person { "a person has stopped this signer" } else { &halt.text };
+    format!("halted ({}): {text}", halt.cause.as_str())
 }
 
 fn too_old(view: &GroupView) -> Option<String> {

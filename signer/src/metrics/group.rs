@@ -108,7 +108,7 @@ impl GroupGauges {
             pinned: plain("pinned", "1 if the member's key file names owners."),
             awaits_policy: plain(
                 "awaits_policy",
-                "1 while the signer waits for an administrator to confirm the owners' policy, or cannot read \
+                "1 while the signer waits for its peers or an administrator to confirm the owners' policy, or cannot read \
                  that policy.",
             ),
             delayed_until: since(

@@ -8,8 +8,6 @@ mod client;
 pub mod refills;
 mod verdict;
 
-use std::time::Duration;
-
 use anyhow::{Result, ensure};
 use serde_json::{Value, json};
 
@@ -130,13 +128,13 @@ async fn a_member_loses_its_disk(bank: &Bank<'_>) -> Result<()> {
     shell
         .run("kubectl delete pvc firm-gamma -n firm --wait=false; kubectl delete pod firm-gamma-0 -n firm")
         .await?;
-    let confirm = "igra policy confirm git/policy.yaml --group firm --yes";
-    let told = shell.run(&format!("{confirm} 2>&1 || true")).await?;
+    let told = shell.run("igra policy confirm git/policy.yaml --group firm --yes 2>&1 || true").await?;
     ensure!(told.contains("gamma has a new database or does not respond"), "{told}");
     bank.is_paid(LARGE).await?;
-    until("the timelock to end at all members", TIMELOCK_WAIT_SECONDS, async || {
-        tokio::time::sleep(Duration::from_secs(3)).await;
-        Ok(shell.run(confirm).await.map_err(|error| format!("{error:#}")))
+    until("gamma's peers to confirm its policy after their timelock", TIMELOCK_WAIT_SECONDS, async || {
+        let ask = "sleep 3; kubectl exec -n firm firm-gamma-0 -- igra-signer policy status --output json | tr -d ' \\n'";
+        let told = shell.run(ask).await?;
+        Ok(if told.contains(r#""confirmed":true"#) { Ok(()) } else { Err(told) })
     })
     .await?;
     bank.wait_for("Ready").await?;

@@ -61,7 +61,7 @@ async fn play(stage: &Stage) -> Result<String> {
     let told = shell.run(&format!("exec 2>&1\n{commands}")).await?;
     ensure!(told.contains("the largest payment rises from 100 KAS to 200 KAS"), "{told}");
 
-    a_new_volume_needs_the_owners_file(stage, &shell).await?;
+    a_new_volume_gets_the_owners_policy(stage, &shell).await?;
     shell.run(&format!("igra pay {shop} 150 --group bank --id afterwards")).await?;
     shell.has_coins(&shop, 2).await?;
     shell.has_coins(&thief, 0).await?;
@@ -70,7 +70,7 @@ async fn play(stage: &Stage) -> Result<String> {
         .to_owned())
 }
 
-async fn a_new_volume_needs_the_owners_file(stage: &Stage, shell: &Shell<'_>) -> Result<()> {
+async fn a_new_volume_gets_the_owners_policy(stage: &Stage, shell: &Shell<'_>) -> Result<()> {
     stage.kubectl.remove_keys(GROUP, "bank-gamma").await?;
     shell
         .refused("igra keys restore keys-before/bank-gamma.yaml", "this key is not pinned to its owners")
@@ -81,11 +81,8 @@ async fn a_new_volume_needs_the_owners_file(stage: &Stage, shell: &Shell<'_>) ->
         .run("kubectl delete pvc bank-gamma -n bank --wait=false; kubectl delete pod bank-gamma-0 -n bank")
         .await?;
     let fleet = shell.fleet().await?;
-    until("gamma waits for its policy", 180, async || {
-        let members = fleet.status().await?["members"].to_string();
-        Ok(if members.contains("nobody has confirmed the policy") { Ok(()) } else { Err(members) })
-    })
-    .await?;
+    fleet.condition("Ready", "False", 60).await?;
+    fleet.condition("Ready", "True", 300).await?;
     shell
         .refused(
             "igra policy confirm policy.yaml.old --group bank --timeout 0s --yes",

@@ -180,7 +180,7 @@ async fn found(shell: &Shell<'_>, shop: &str) -> Result<()> {
         .run(
             r#"igra access request --name desk --config all.yaml
                hash=$(cat $IGRA_HOME/*/api.token | tr -d '\n' | sha256sum | cut -c-64)
-               echo "tokens: [{name: desk, hash: 'sha256:$hash', roles: [submit, read]}]" > tokens.yaml
+               echo "tokens: [{name: desk, hash: 'sha256:$hash', roles: [submit, read, backup]}]" > tokens.yaml
                kubectl create secret generic plain-tokens -n plain --from-file tokens.yaml
                kubectl apply -f all.yaml
                kubectl wait signergroup plain -n plain --for=condition=Ready --timeout 4m"#,

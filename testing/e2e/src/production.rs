@@ -2,6 +2,7 @@
 //! upgrades the operator, and deletes the group.
 
 pub mod everyday;
+pub mod new_user;
 mod origin;
 pub mod recreated;
 pub mod reverted;
@@ -75,24 +76,28 @@ async fn follow_the_guide(
     let (login, vault) = if has_vault { (LOGIN, "--vault vault.yaml") } else { (":", "") };
     let (group, page) = (shell.group, fs::read_to_string(shell.folder.join("docs/go-to-production.md"))?);
     let scripts = Vec::from_iter(steps(&page).map(|step| String::from_iter(blocks(step, "sh"))));
-    let [name_owners, create, sign, apply, check] = &scripts[..] else { bail!("the guide has other steps") };
+    let [create, apply, check] = &scripts[..] else { bail!("the guide has other steps") };
+    let name_owners = &shell.commands("go-to-production.md", "Name the owners")?;
+    let sign = &shell.commands("go-to-production.md", "Sign as several owners")?;
     ensure!(
-        commands_in(&scripts.concat()) <= MOST_COMMANDS,
+        commands_in(&[scripts.concat().as_str(), name_owners, sign].concat()) <= MOST_COMMANDS,
         "the guide has more than {MOST_COMMANDS} commands"
     );
     // This cluster cannot pull kaspad, and cannot wait for mainnet's depths.
-    let accepted = format!("shared-nodes,depths{}", if has_vault { "" } else { ",plain-keys" });
     let here = [
         ("treasury", group.to_owned()),
         ("mainnet", "simnet".to_owned()),
         ("igra keys create", "igra keys create --no-passphrase".to_owned()),
         ("--keys", "--passphrase-file passphrase --keys".to_owned()),
         ("--dir", "--passphrase-file passphrase --dir".to_owned()),
-        ("igra init", format!("igra init --node $NODE --storage 1Gi --approver desk {vault}")),
+        (
+            "igra init",
+            format!("igra init --node $NODE --storage 1Gi --approver desk --owners owners.yaml {vault}"),
+        ),
         ("BUCKET", BUCKET.to_owned()),
         ("policy sign", "policy sign --yes".to_owned()),
         ("policy confirm", "policy confirm --yes".to_owned()),
-        ("plain-keys", accepted),
+        ("igra check", "igra check --accept shared-nodes,depths".to_owned()),
         ("--timeout 24h", "--timeout 5m".to_owned()),
     ];
     let follow = async |script: &str| {

@@ -22,12 +22,20 @@ pub struct S3 {
     sockets: Vec<String>,
     /// Where it serves plain HTTP.
     address: SocketAddr,
+    /// Where it serves its files without S3's signatures.
+    filer: SocketAddr,
 }
 
 impl S3 {
     /// Starts the server with an empty bucket, and writes `s3.env` for its clients into the folder.
     pub async fn start(environment: &Environment, folder: &Path) -> Result<Self> {
         Self::start_with(environment, folder, &[]).await
+    }
+
+    /// Deletes all objects with this prefix.
+    pub async fn empty(&self, prefix: &str) -> Result<()> {
+        let url = format!("http://{}/buckets/{BUCKET}/{prefix}?recursive=true", self.filer);
+        Ok(http_client()?.delete(url).send().await?.error_for_status().map(drop)?)
     }
 
     async fn start_with(environment: &Environment, folder: &Path, options: &[String]) -> Result<Self> {
@@ -52,7 +60,7 @@ impl S3 {
             addresses.push(http);
         }
         let child = process::keep(weed.current_dir(&data), &folder.join("s3-server.log"))?;
-        let server = Self { _server: child, sockets, address: addresses[1] };
+        let server = Self { _server: child, sockets, address: addresses[1], filer: addresses[0] };
         let (http, filer, s3) = (http_client()?, addresses[0], &format!("http://{}", server.address));
         until("the S3 server answers", 90, async || {
             Ok(http.get(s3).send().await.map_err(|error| error.to_string()))

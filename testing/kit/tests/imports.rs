@@ -74,6 +74,7 @@ fn nothing_in_igra_uses_a_command_and_only_commands_use_a_job() {
     let shared = [
         "approvals",
         "backup",
+        "checklist",
         "cluster",
         "connect",
         "deposits",

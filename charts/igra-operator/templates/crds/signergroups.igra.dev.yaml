@@ -62,7 +62,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: An m-of-n Kaspa multisig wallet and its signers. This version has 524 fields
+        description: An m-of-n Kaspa multisig wallet and its signers. This version has 525 fields
         properties:
           metadata:
             properties:
@@ -74,6 +74,34 @@ spec:
           spec:
             description: The desired state of an m-of-n Kaspa multisig wallet and of the signers that run its members.
             properties:
+              acceptedRisks:
+                description: |-
+                  The items of `igra check` whose risk you accept. On mainnet, the operator creates no pod for a new group while
+                  its manifests fail an item that is not listed here.
+                items:
+                  enum:
+                  - group-size
+                  - depths
+                  - shared-nodes
+                  - policy
+                  - owners
+                  - timelock
+                  - administrators
+                  - guardians
+                  - spending-limit
+                  - approvers
+                  - large-payments
+                  - tokens
+                  - tls
+                  - network-policy
+                  - consolidation
+                  - refill-job
+                  - backups
+                  - plain-keys
+                  - image
+                  type: string
+                type: array
+                x-kubernetes-list-type: set
               api:
                 description: |-
                   The HTTP API of the members, and the Service `GROUP-api` in front of them. Set either `tokensSecretRef` or

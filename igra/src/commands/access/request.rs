@@ -33,10 +33,10 @@ pub struct Request {
     /// Also create an admin token for each member in this cluster, for `cancel` and `resume` in a group without owners
     #[arg(long)]
     admin: bool,
-    /// Encrypt your approver key. Each command that signs then asks for its passphrase
+    /// Encrypt your approver key, as a new one always is on mainnet. Each command that signs then asks for its passphrase
     #[arg(long)]
     encrypt: bool,
-    /// The SignerGroup's manifest, if the group is not running yet. `igra init --owners` writes this file
+    /// The SignerGroup's manifest or a member's config.yaml, if the group is not running in a cluster
     #[arg(long, value_name = "FILE", conflicts_with_all = ["group", "namespace", "context"])]
     config: Option<PathBuf>,
 }
@@ -45,7 +45,7 @@ impl Request {
     pub async fn run(self, reach: &GroupFlags) -> Result<()> {
         let (group, wallet) = match &self.config {
             Some(file) => {
-                let (group, wallet) = group_file::resource(file)?;
+                let (group, wallet) = group_file::as_resource(file)?;
                 (group, Wallet { network: wallet.network(), group: wallet.id() })
             }
             None => {

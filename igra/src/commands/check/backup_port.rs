@@ -2,9 +2,11 @@
 
 use std::collections::BTreeSet;
 
-use igra_crds::SignerGroupSpec;
+use igra_crds::{
+    SignerGroupSpec,
+    checklist::{Id, Item},
+};
 
-use super::item::{Id, Item};
 use crate::backup::port;
 
 /// `ports` are those of `--bucket-env`. `None` if the group makes no backups, or if the operator opens the port itself.

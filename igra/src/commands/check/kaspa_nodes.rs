@@ -6,6 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use anyhow::Result;
 use igra_crds::{
     SignerGroupSpec,
+    checklist::{Id, Item},
     convert::local_nodes,
     node_pod::{KASPAD, NodePod},
 };
@@ -17,7 +18,6 @@ use kube::core::{Selector, SelectorExt};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
-use super::item::{Id, Item};
 use crate::{cluster::Cluster, terminal::in_words};
 
 const UPDATE: &str = "see docs/guides/run-kaspa-nodes.md#update-an-older-directory";

@@ -2,12 +2,10 @@
 
 use std::path::{Path, PathBuf};
 
+use igra_config::Owners;
+use igra_crds::checklist::{Id, Item, Settings};
 use igra_keys::{Backup, PublicWallet};
 
-use super::{
-    item::{Id, Item},
-    settings::Settings,
-};
 use crate::{
     keys::{Passphrase, member, secret_name},
     terminal::in_words,
@@ -16,11 +14,14 @@ use crate::{
 const NEWEST: &str = "replace this copy with the newest one";
 
 /// One item for each key backup in this file or directory.
-pub fn items(settings: &Settings<'_>, place: &Path, passphrase: &Passphrase) -> Vec<Item> {
-    let (files, lacking) =
-        if place.is_dir() { files_in(settings, place) } else { (vec![place.to_owned()], String::new()) };
+pub fn items(group: &str, settings: &Settings<'_>, place: &Path, passphrase: &Passphrase) -> Vec<Item> {
+    let (files, lacking) = if place.is_dir() {
+        files_in(group, settings, place)
+    } else {
+        (vec![place.to_owned()], String::new())
+    };
     if files.is_empty() {
-        let message = format!("{} has no file {}-MEMBER.yaml", place.display(), settings.name);
+        let message = format!("{} has no file {group}-MEMBER.yaml", place.display());
         return vec![Id::KeyBackup.unmet(message, "pass the key backup's file with --keys")];
     }
     let item = |file: &PathBuf| match test(settings, file, passphrase) {
@@ -32,8 +33,8 @@ pub fn items(settings: &Settings<'_>, place: &Path, passphrase: &Passphrase) -> 
 }
 
 /// The key backups in a directory, and a remark on the members without one. Other people may hold those.
-fn files_in(settings: &Settings<'_>, folder: &Path) -> (Vec<PathBuf>, String) {
-    let file = |member: &str| folder.join(format!("{}.yaml", secret_name(settings.name, member)));
+fn files_in(group: &str, settings: &Settings<'_>, folder: &Path) -> (Vec<PathBuf>, String) {
+    let file = |member: &str| folder.join(format!("{}.yaml", secret_name(group, member)));
     let names = settings.group.members.iter().map(|member| member.name.as_str());
     let (found, lacking): (Vec<_>, Vec<_>) = names.partition(|member| file(member).exists());
     let remark = match lacking.is_empty() {
@@ -69,7 +70,7 @@ fn test(
             "run the group's `igra init` command with this key backup, which completes it",
         );
     }
-    if secrets.signing().owners() != settings.signed().map(|signed| signed.binding().owners) {
+    if secrets.signing().owners() != settings.owners.as_ref().map(Owners::hash) {
         return fail("its key is not pinned to the policy's owners, so it can bypass them", NEWEST);
     }
     if member.local.as_ref().is_some_and(|local| local.vault.is_some()) && !backup.wrapped {

@@ -1,21 +1,22 @@
 //! The items that only a running group shows in full.
 
+use std::path::Path;
+
 use anyhow::{Context, Result};
 use futures::future::{join_all, try_join_all};
 use igra_api::{CheckStatus, HealthCheck, routes};
 use igra_config::health::OWNERS;
 use igra_crds::{
-    ConditionType, MemberStatus, SettingsState, SignerGroup, SignerGroupStatus, convert::policy::seconds,
+    ConditionType, MemberStatus, SettingsState, SignerGroup, SignerGroupStatus,
+    checklist::{Id, Item, Settings},
     role::Role,
 };
 use k8s_openapi::{api::core::v1::Pod, apimachinery::pkg::apis::meta::v1::Condition};
 use kube::ResourceExt;
 
-use super::{
-    item::{Id, Item},
-    settings::Settings,
-};
+use super::bucket;
 use crate::{
+    backup::Damaged,
     cluster::{Cluster, operator::Stored},
     connect::{ClusterGroup, port_forward},
     keys::member,
@@ -24,12 +25,6 @@ use crate::{
 
 const NOT_RUNNING: &str = "only a running group shows this";
 const OUTDATED: &str = "the operator is not running, or has not processed the latest change";
-/// The age at which the alert `IgraBackupOld` fires.
-const OLD_BACKUP_SECONDS: u64 = 16 * 3_600;
-/// The default of `spec.backup.every`.
-const BACKUP_SECONDS: u64 = 3_600;
-/// A large backup takes a while.
-const BACKUP_TAKES_SECONDS: u64 = 1_800;
 
 /// What the cluster and the members say. Each error makes an item unknown.
 pub struct RunningGroup {
@@ -40,24 +35,31 @@ pub struct RunningGroup {
     images: Result<Vec<String>>,
     /// In seconds. `None` if there was no backup.
     backup_age: Result<Option<u64>>,
+    /// The same for the newest backup in the bucket.
+    age_in_bucket: Result<Option<u64>>,
+    /// The Secrets that the group names, and that do not exist.
+    missing_secrets: Result<Vec<String>>,
     /// The Secrets that hold a member's keys unwrapped, as far as this person may list them.
     plain_copies: Result<Vec<String>>,
 }
 
 impl RunningGroup {
-    pub async fn read(cluster: &Cluster, group: &SignerGroup) -> Self {
-        let (stored, checks, images, backup_age, plain_copies) = tokio::join!(
+    pub async fn read(cluster: &Cluster, group: &SignerGroup, bucket_env: Option<&Path>) -> Self {
+        let (stored, checks, images, backup_age, newest, missing_secrets, plain_copies) = tokio::join!(
             Stored::of(cluster, group),
             checks(cluster, group),
             images(cluster, group),
             backup_age(cluster, group),
+            bucket::newest(cluster, group, bucket_env),
+            missing_secrets(cluster, group),
             plain_copies(cluster, group)
         );
         if let Stored::Unchecked(_) = stored {
             stored.trouble().iter().for_each(|trouble| Progress::new().warn(trouble));
         }
         let status = group.status.clone().filter(|_| !stored.is_outdated());
-        Self { status, checks, images, backup_age, plain_copies }
+        let age_in_bucket = newest.map(|time| time.map(|time| now().saturating_sub(time)));
+        Self { status, checks, images, backup_age, age_in_bucket, missing_secrets, plain_copies }
     }
 }
 
@@ -68,6 +70,15 @@ async fn checks(cluster: &Cluster, group: &SignerGroup) -> Result<Vec<(String, V
         Ok((name.clone(), health.with_context(|| format!("could not ask {name}"))?.checks))
     }))
     .await
+}
+
+async fn missing_secrets(cluster: &Cluster, group: &SignerGroup) -> Result<Vec<String>> {
+    let (spec, api) = (&group.spec, &group.spec.api);
+    let local = spec.members.iter().flat_map(|member| &member.local);
+    let keys = local.flat_map(|it| [&it.key_secret_ref].into_iter().chain(&it.key_password_secret_ref));
+    let named = keys.chain(&api.tokens_secret_ref).chain(&api.tls_secret_ref).map(|it| it.name.clone());
+    let companions = Role::declared(spec).map(|role| role.object_name(&group.name_any()));
+    cluster.missing_secrets(named.chain(companions)).await
 }
 
 async fn plain_copies(cluster: &Cluster, group: &SignerGroup) -> Result<Vec<String>> {
@@ -105,15 +116,18 @@ async fn backup_age(cluster: &Cluster, group: &SignerGroup) -> Result<Option<u64
 }
 
 /// `running` is `None` for manifests.
-pub fn items(settings: &Settings<'_>, running: Option<&RunningGroup>) -> [Item; 5] {
+pub fn items(settings: &Settings<'_>, running: Option<&RunningGroup>) -> Vec<Item> {
     let status = running.ok_or(NOT_RUNNING).and_then(|it| it.status.as_ref().ok_or(OUTDATED));
-    [
-        health(settings, running),
-        pinned_keys(settings, status),
-        plain_keys(settings, status, running),
-        image(settings, running),
-        backups(settings, running),
-    ]
+    let mut local = settings.group.members.iter().flat_map(|member| &member.local);
+    let items = [
+        Some(health(settings, running)),
+        running.map(secrets),
+        settings.owners.is_some().then(|| pinned_keys(status)),
+        local.all(|it| it.vault.is_some()).then(|| plain_keys(status, running)),
+        Some(image(settings, running)),
+        running.zip(settings.oldest_backup()).map(|(running, oldest)| backups(running, oldest)),
+    ];
+    items.into_iter().flatten().collect()
 }
 
 fn health(settings: &Settings<'_>, running: Option<&RunningGroup>) -> Item {
@@ -148,33 +162,30 @@ fn is_timelock(check: &HealthCheck) -> bool {
     check.name == OWNERS && check.status == CheckStatus::Warn
 }
 
-fn pinned_keys(settings: &Settings<'_>, status: Result<&SignerGroupStatus, &str>) -> Item {
-    let fix = "have the owners sign the policy, and run igra policy pin";
-    match settings.signed() {
-        None => Id::PinnedKeys.unmet("the members accept a policy without signatures", fix),
-        Some(_) => as_condition(Id::PinnedKeys, ConditionType::OwnersRequired, status, fix),
+fn secrets(running: &RunningGroup) -> Item {
+    match running.missing_secrets.as_deref() {
+        Ok([]) => Id::Secrets.met("all Secrets of the group exist"),
+        Ok(missing) => Id::Secrets.unmet(
+            format!("a pod cannot restart, because these Secrets are missing: {}", missing.join(", ")),
+            "see docs/runbook.md#a-secret-is-missing",
+        ),
+        Err(error) => Id::Secrets.warning(in_words(error), "run this command with the Role igra-founder"),
     }
 }
 
-fn plain_keys(
-    settings: &Settings<'_>,
-    status: Result<&SignerGroupStatus, &str>,
-    running: Option<&RunningGroup>,
-) -> Item {
-    let fix = "run igra keys wrap: see docs/guides/wrap-keys-with-vault.md. If you guard every etcd backup like the \
-               keys, pass --accept plain-keys";
-    let plain =
-        settings.group.members.iter().filter(|it| it.local.as_ref().is_some_and(|it| it.vault.is_none()));
-    match Vec::from_iter(plain.map(|member| member.name.as_str())).join(", ") {
-        names if names.is_empty() => match running.map(|it| it.plain_copies.as_deref()) {
-            Some(Ok([copy, ..])) => Id::PlainKeys.unmet(
-                format!("the Secret {copy} has unwrapped keys"),
-                "delete it if it is a copy, or run igra keys wrap",
-            ),
-            Some(Err(error)) => Id::PlainKeys.unknown(in_words(error)),
-            Some(Ok([])) | None => as_condition(Id::PlainKeys, ConditionType::KeysWrapped, status, fix),
-        },
-        names => Id::PlainKeys.unmet(format!("Secrets and etcd backups contain the keys of {names}"), fix),
+fn pinned_keys(status: Result<&SignerGroupStatus, &str>) -> Item {
+    as_condition(Id::PinnedKeys, ConditionType::OwnersRequired, status, "run igra policy pin")
+}
+
+fn plain_keys(status: Result<&SignerGroupStatus, &str>, running: Option<&RunningGroup>) -> Item {
+    let fix = "run igra keys wrap: see docs/guides/wrap-keys-with-vault.md";
+    match running.map(|it| it.plain_copies.as_deref()) {
+        Some(Ok([copy, ..])) => Id::PlainKeys.unmet(
+            format!("the Secret {copy} has unwrapped keys"),
+            "delete it if it is a copy, or run igra keys wrap",
+        ),
+        Some(Err(error)) => Id::PlainKeys.unknown(in_words(error)),
+        Some(Ok([])) | None => as_condition(Id::PlainKeys, ConditionType::KeysWrapped, status, fix),
     }
 }
 
@@ -209,50 +220,51 @@ fn image(settings: &Settings<'_>, running: Option<&RunningGroup>) -> Item {
     // The operator never pulls an image of igra.dev.
     match images.iter().find(|image| !image.contains("@sha256:") && !image.starts_with("igra.dev/")) {
         None => Id::Image.met("nobody can replace the signer's image in a registry"),
-        Some(image) => Id::Image.unmet(
+        Some(image) => Id::Image.warning(
             format!("anyone who can push to {image} gets the keys at the next restart"),
             "name the image by its digest, in the chart's value signerImage or in spec.image",
         ),
     }
 }
 
-fn backups(settings: &Settings<'_>, running: Option<&RunningGroup>) -> Item {
-    let Some(declared) = &settings.group.backup else {
-        return Id::Backups.unmet(
-            "no backups are declared, and without one a recovered group cannot tell which requests it has paid",
-            "set spec.backup: see docs/guides/back-up-and-recover.md. If a CronJob makes them, pass --accept backups",
-        );
-    };
-    let oldest = declared.every.as_deref().and_then(seconds).unwrap_or(BACKUP_SECONDS) + BACKUP_TAKES_SECONDS;
-    if oldest > OLD_BACKUP_SECONDS {
-        return Id::Backups.unmet("the backups are too rare", "set spec.backup.every to a few hours at most");
-    }
+/// `oldest` is the age in seconds that the newest backup may have.
+fn backups(running: &RunningGroup, oldest: u64) -> Item {
     let fix = "see docs/runbook.md#backups-are-old";
-    let old = |age: u64| format!("the last backup is {} old", duration(age));
-    match running.map(|it| &it.backup_age) {
-        Some(Ok(Some(age))) if *age <= oldest => Id::Backups.met(old(*age)),
-        Some(Ok(Some(age))) => Id::Backups.unmet(old(*age), fix),
-        Some(Ok(None)) => Id::Backups.unmet(
+    let old = |age: &u64| format!("the last backup is {} old", duration(*age));
+    match (&running.backup_age, &running.age_in_bucket) {
+        (Err(error), _) => Id::Backups.unknown(format!("could not ask a member: {}", in_words(error))),
+        (Ok(None), _) => Id::Backups.unmet(
             "no backup has succeeded yet",
             "the first one begins within a minute after a member is ready, and igra status shows why it fails",
         ),
-        Some(Err(error)) => Id::Backups.unknown(format!("could not ask a member: {}", in_words(error))),
-        None => Id::Backups.met(format!("backups go to {}", declared.to)),
+        (Ok(Some(age)), _) | (_, Ok(Some(age))) if *age > oldest => Id::Backups.unmet(old(age), fix),
+        (_, Ok(Some(age))) => Id::Backups.met(format!("{}, and is intact", old(age))),
+        (_, Ok(None)) => Id::Backups.unmet("the bucket no longer has a backup", fix),
+        (_, Err(error)) if error.is::<Damaged>() => Id::Backups.unmet(in_words(error), fix),
+        (Ok(Some(age)), Err(error)) => Id::Backups.warning(
+            format!("{}, but could not be read: {}", old(age), in_words(error)),
+            "run this command where the bucket is reachable, with its settings in --bucket-env",
+        ),
     }
 }
 
 #[cfg(test)]
 mod tests {
     use anyhow::anyhow;
-    use igra_crds::{GroupPolicySpec, convert::group_of};
+    use igra_crds::{GroupPolicySpec, checklist::ItemStatus, convert::group_of};
     use serde_json::{Map, Value, json};
 
-    use super::{super::item::ItemStatus, *};
+    use super::*;
 
     #[test]
     fn each_item_of_a_running_group_can_fail_or_be_unknown() {
         type Change = fn(&mut RunningGroup);
-        let cases: [(Change, &[(Id, ItemStatus)]); 19] = [
+        let cases: [(Change, &[(Id, ItemStatus)]); 24] = [
+            (|it| it.age_in_bucket = Ok(None), &[(Id::Backups, ItemStatus::Unmet)]),
+            (|it| it.age_in_bucket = Ok(Some(2 * 3_600)), &[(Id::Backups, ItemStatus::Unmet)]),
+            (|it| it.age_in_bucket = Err(anyhow!("no route")), &[(Id::Backups, ItemStatus::Warning)]),
+            (|it| it.missing_secrets = Ok(vec!["tls".to_owned()]), &[(Id::Secrets, ItemStatus::Unmet)]),
+            (|it| it.missing_secrets = Err(anyhow!("forbidden")), &[(Id::Secrets, ItemStatus::Warning)]),
             (|it| it.plain_copies = Ok(vec!["old".to_owned()]), &[(Id::PlainKeys, ItemStatus::Unmet)]),
             (|_| {}, &[]),
             (|it| condition(it, 0, "False"), &[(Id::Health, ItemStatus::Unmet)]),
@@ -274,7 +286,7 @@ mod tests {
             ),
             (
                 |it| it.images.as_mut().unwrap().push("signer:0.3".to_owned()),
-                &[(Id::Image, ItemStatus::Unmet)],
+                &[(Id::Image, ItemStatus::Warning)],
             ),
             (
                 |it| {
@@ -290,15 +302,14 @@ mod tests {
         ];
         let (group, policy) = (group(), GroupPolicySpec::default());
         let wallet = group_of(&group.spec).unwrap();
-        let settings = Settings { name: "treasury", group: &group.spec, wallet: &wallet, policy: &policy };
+        let settings = Settings::new(&group.spec, &wallet, &policy);
         for (number, (change, expected)) in cases.into_iter().enumerate() {
             let mut running = healthy();
             change(&mut running);
 
-            let items = items(&settings, Some(&running)).map(|item| (item.id, item.status));
+            let items = items(&settings, Some(&running)).into_iter().map(|item| (item.id, item.status));
 
-            let open =
-                items.into_iter().filter(|(id, status)| *status != ItemStatus::Met && *id != Id::PinnedKeys);
+            let open = items.filter(|(_, status)| *status != ItemStatus::Met);
             assert_eq!(Vec::from_iter(open), expected, "case {number}");
         }
     }
@@ -324,6 +335,8 @@ mod tests {
             checks: Ok(Vec::new()),
             images: Ok(vec!["signer@sha256:00".to_owned()]),
             backup_age: Ok(Some(3_700)),
+            age_in_bucket: Ok(Some(3_700)),
+            missing_secrets: Ok(Vec::new()),
             plain_copies: Ok(Vec::new()),
         }
     }

@@ -1,8 +1,7 @@
 //! Finds mistakes in the arguments before any key or object is created.
 
 use anyhow::{Context, Result, ensure};
-use igra_group::{Network, Quorum, Threshold};
-use igra_keys::Entry;
+use igra_keys::{Entry, MemberSecrets};
 use kube::{ResourceExt, api::PostParams};
 
 use super::Init;
@@ -43,21 +42,24 @@ impl Init {
 
     /// Asks the API server whether it would accept such a group, before keys are created for it.
     pub(super) async fn rehearse(&self, cluster: &Cluster) -> Result<()> {
-        let stand_in = |(at, name): (usize, &String)| {
-            let key = format!("{at:064x}");
+        self.dry_run(cluster, &self.stand_ins()?).await.context("no keys were created")
+    }
+
+    /// The members with keys that are thrown away.
+    pub(super) fn stand_ins(&self) -> Result<Vec<Joined>> {
+        let stand_in = |name: &String| {
+            let secrets = MemberSecrets::generate(self.network());
             let entry = Entry {
                 name: name.clone(),
                 network: self.network(),
-                public_key: key.clone(),
-                transport_id: key,
+                public_key: secrets.public_key()?.to_string(),
+                transport_id: secrets.transport_id().to_string(),
                 addresses: Vec::new(),
                 kaspawallet: None,
             };
-            Joined { entry, keys: KeysAre::Here }
+            Ok(Joined { entry, keys: KeysAre::Here })
         };
-        self.dry_run(cluster, &self.members.iter().enumerate().map(stand_in).collect::<Vec<_>>())
-            .await
-            .context("no keys were created")
+        self.members.iter().map(stand_in).collect()
     }
 
     pub(super) async fn dry_run(&self, cluster: &Cluster, members: &[Joined]) -> Result<()> {
@@ -69,33 +71,5 @@ impl Init {
             "the cluster's SignerGroup CRD has no `local.vault`: upgrade the operator first"
         );
         Ok(())
-    }
-}
-
-/// Warns of a mainnet group in which one faulty member is enough for a second payment.
-pub(super) fn size_warning(network: Network, needed: u8, members: usize) -> Option<String> {
-    let threshold = Threshold::new(network, needed, members).ok()?;
-    (network == Network::Mainnet && Quorum::new(threshold, None).ok()?.tolerates_lying(threshold) == 0).then(
-        || {
-            format!(
-                "{needed}-of-{members} tolerates no faulty member: a single member that is compromised, or \
-                 restored from a snapshot unnoticed, can cause a request to be paid twice. 3-of-4 tolerates \
-                 one faulty member, and keeps paying while one member is down"
-            )
-        },
-    )
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn only_a_mainnet_group_that_tolerates_no_faulty_member_gets_a_warning() {
-        let warns = |(needed, members)| size_warning(Network::Mainnet, needed, members).is_some();
-
-        assert!([(2, 3), (3, 5), (2, 5)].into_iter().all(warns));
-        assert!(![(3, 4), (4, 5), (3, 3)].into_iter().any(warns));
-        assert_eq!(size_warning(Network::Simnet, 2, 3), None);
     }
 }

@@ -1,8 +1,8 @@
-//! Creates the group's tokens and policy in the cluster, and keeps those that are there.
+//! Creates the group's Secrets and policy in the cluster, and keeps those that are there.
 
 use anyhow::{Context, Result, ensure};
 use igra_config::TokenHash;
-use igra_crds::{GroupPolicy, TOKENS_FILE, convert::rules_as_signed};
+use igra_crds::{GroupPolicy, SignerGroup, TOKENS_FILE, convert::rules_as_signed, role::Role};
 use k8s_openapi::api::core::v1::Secret;
 use kube::{Api, Resource, ResourceExt, api::PostParams};
 use serde::{Serialize, de::DeserializeOwned};
@@ -11,7 +11,10 @@ use serde_json::json;
 use super::{FIRST_DAY_KAS, FIRST_MAX_KAS, Init};
 use crate::{
     cluster::{Cluster, apply, as_applied},
-    keys::{Credentials, Tokens},
+    keys::{
+        Credentials, KeyLocations, Tokens, certificate,
+        companion::{CompanionSecret, Given},
+    },
     terminal::Progress,
 };
 
@@ -27,7 +30,7 @@ impl Init {
         access.keep_name(&self.approver_name())?;
         let (name, namespace) = (self.tokens_name(), &cluster.namespace);
         let secrets = cluster.api::<Secret>();
-        let first = Tokens::first(&name, self.approver_name(), access, &[])?;
+        let first = Tokens::first(&name, (self.approver_name(), access), &[], &[])?;
         if !create(&secrets, &first, &PostParams::default()).await? {
             let found = secrets.get(&name).await?;
             let file = found.data.and_then(|mut files| files.remove(TOKENS_FILE)).unwrap_or_default();
@@ -40,6 +43,44 @@ impl Init {
         }
         progress.done(format!("API tokens; yours are in {}", access.folder.display()));
         Ok(())
+    }
+
+    pub(super) async fn give_certificate(
+        &self,
+        group: &SignerGroup,
+        places: &KeyLocations<'_>,
+        progress: &Progress,
+    ) -> Result<()> {
+        match certificate::provide(places.cluster, group).await? {
+            Some(name) if self.old.is_some() => progress.warn(format!(
+                "the Secret {name} has a new self-signed certificate, which clients must trust"
+            )),
+            Some(name) => progress.done(format!("Secret {name}, with a self-signed certificate")),
+            None => {}
+        }
+        // The key backups of --entry belong to other people.
+        if self.is_production() && self.entry.is_empty() {
+            certificate::back_up(group, places).await?;
+        }
+        Ok(())
+    }
+
+    pub(super) async fn give_bucket(
+        &self,
+        cluster: &Cluster,
+        group: &SignerGroup,
+        for_backup: Given,
+        progress: &Progress,
+    ) -> Result<()> {
+        if self.directory.bucket.is_none() {
+            return Ok(());
+        }
+        // The settings are those of the command line, so nobody else can have set them.
+        let mut secret = CompanionSecret::read(cluster, group, Role::Backup, for_backup).await?;
+        if secret.is_new() {
+            secret.allow_without_asking();
+        }
+        secret.write(progress).await
     }
 
     /// A policy outlives a group too.

@@ -7,8 +7,8 @@ use std::{
 
 use anyhow::{Context, Result, ensure};
 use clap::Args;
-use igra_config::Owners;
-use igra_crds::{SignerGroup, convert::group_of, role::Role};
+use igra_config::{Owners, PolicyFile, SignedPolicy};
+use igra_crds::{SignerGroup, checklist::Id, convert::group_of};
 use igra_group::{Group, Network};
 use serde_json::json;
 
@@ -25,10 +25,7 @@ use super::{
 use crate::{
     backup,
     cluster::Cluster,
-    keys::{
-        Credentials, certificate,
-        companion::{CompanionSecret, Given},
-    },
+    keys::{Credentials, companion::Given},
     policy::{Document, file, group_file},
     terminal::{Output, Progress},
 };
@@ -38,12 +35,12 @@ pub struct DirectoryFlags {
     /// Write the manifests into this directory, for `kubectl apply -k`, instead of creating the group
     #[arg(long, value_name = "DIR", conflicts_with_all = ["succeeds", "policy"])]
     pub dir: Option<PathBuf>,
-    /// With --dir: back up the payment history to this location
-    #[arg(long, value_name = "s3://BUCKET/PREFIX", requires_all = ["dir", "bucket_env"])]
+    /// Back up the payment history to this location
+    #[arg(long, value_name = "s3://BUCKET/PREFIX", requires = "bucket_env", conflicts_with = "succeeds")]
     pub bucket: Option<String>,
     /// A file with the bucket's AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION, one NAME=VALUE per line
     #[arg(long, value_name = "FILE", requires = "bucket")]
-    bucket_env: Option<PathBuf>,
+    pub bucket_env: Option<PathBuf>,
     /// The image of the simnet node [default: devnet, in the registry of the operator's signer image]
     #[arg(long, value_name = "IMAGE", requires = "dir", conflicts_with = "node")]
     simnet_image: Option<String>,
@@ -59,8 +56,7 @@ pub struct DirectoryFlags {
 pub struct Directory<'a> {
     pub path: &'a Path,
     nodes: Option<NodeManifests>,
-    has_cert_manager: bool,
-    for_backup: Given,
+    pub has_cert_manager: bool,
 }
 
 impl Init {
@@ -84,13 +80,13 @@ impl Init {
             true => Some(self.nodes(Operator::find(cluster).await.as_ref())?),
             false => None,
         };
-        // An earlier run has decided who issues the certificate.
+        // An earlier run has decided who issues the certificate. A CA in the namespace would be lost with it.
         let has_cert_manager = match path.join(KUSTOMIZATION).exists() {
             true => path.join(CERTIFICATE_FILE).exists(),
+            false if self.is_production() || self.accept.contains(&Id::Tls) => false,
             false => cluster.has_api("cert-manager.io").await?,
         };
-        let for_backup = Given::variables(Role::Backup, self.directory.bucket_env.as_deref())?;
-        Ok(Some(Directory { path, nodes, has_cert_manager, for_backup }))
+        Ok(Some(Directory { path, nodes, has_cert_manager }))
     }
 
     /// Whether the directory runs one simnet node, with a miner and a faucet, for all members.
@@ -108,19 +104,18 @@ impl Init {
         Ok(NodeManifests { has_faucet, image, probe_image })
     }
 
-    /// A file that exists stays as it is, because people edit and sign these files.
-    pub(super) async fn write_directory(
+    /// A file that exists stays as it is, because people edit and sign these files. Returns the group in the directory.
+    pub(super) fn write_directory(
         &self,
-        directory: Directory<'_>,
-        cluster: &Cluster,
+        Directory { path, nodes, has_cert_manager }: &Directory<'_>,
         (group, owners): (&SignerGroup, Option<&Owners>),
         access: &Credentials,
         progress: &Progress,
-    ) -> Result<()> {
-        let Directory { path, nodes, has_cert_manager, for_backup } = directory;
+    ) -> Result<SignerGroup> {
         let key = access.approver()?.context("your approver key is missing")?.public_key();
-        let (name, group) = (self.approver_name(), &with_bucket_ports(group, &for_backup));
-        let mut files = Manifests { group, approver: (&name, &key), nodes, has_cert_manager }.files()?;
+        let (name, nodes, has_cert_manager) = (self.approver_name(), nodes.clone(), *has_cert_manager);
+        let mut files =
+            Manifests { nodes, has_cert_manager, ..self.manifests(group, (&name, &key)) }.files()?;
         if path.join(KUSTOMIZATION).exists() {
             progress.warn(format!("{} was not changed: edit its files to change a setting", path.display()));
             files.clear();
@@ -128,32 +123,18 @@ impl Init {
         fs::create_dir_all(path).with_context(|| format!("could not create {}", path.display()))?;
         for (name, text) in files.into_iter().filter(|(name, _)| !path.join(name).exists()) {
             match owners.filter(|_| name == POLICY_FILE) {
-                Some(owners) => write_draft(&path.join(name), &text, owners, group)?,
+                Some(owners) => write_signed(&path.join(name), &text, |rules| {
+                    self.sign_as_creator(draft(owners, group, rules)?, access)
+                })?,
                 None => crate::file::replace(&path.join(name), text.as_bytes())?,
             }
             progress.done(path.join(name).display().to_string());
         }
-        let (written, wallet) = group_file::resource(&path.join(GROUP_FILE))?;
-        self.advice_on_files(path, &written, &for_backup).for_each(|advice| progress.warn(advice));
-        if !has_cert_manager && let Some(name) = certificate::provide(cluster, &written).await? {
-            progress.done(format!(
-                "Secret {name}, with a self-signed certificate because the cluster has no cert-manager"
-            ));
-        }
-        if self.directory.bucket.is_some() {
-            // The settings are those of the command line, so nobody else can have set them.
-            let mut secret = CompanionSecret::read(cluster, group, Role::Backup, for_backup).await?;
-            if secret.is_new() {
-                secret.allow_without_asking();
-            }
-            secret.write(progress).await?;
-        }
-        self.print_next_steps(path, &written, &wallet, owners.is_some());
-        Ok(())
+        Ok(group_file::resource(&path.join(GROUP_FILE))?.0)
     }
 
     /// What to edit, where the group that an earlier run wrote does not fit these arguments.
-    fn advice_on_files(
+    pub(super) fn advice_on_files(
         &self,
         path: &Path,
         written: &SignerGroup,
@@ -210,7 +191,14 @@ impl Init {
         self.output == Output::Json
     }
 
-    fn print_next_steps(&self, path: &Path, written: &SignerGroup, wallet: &Group, has_owners: bool) {
+    pub(super) fn print_next_steps(
+        &self,
+        path: &Path,
+        written: &SignerGroup,
+        wallet: &Group,
+        owners: Option<&Owners>,
+    ) {
+        let has_owners = owners.is_some();
         let (name, namespace, dir) = (&self.name, &self.namespace, path.display());
         if self.print_address(path, wallet) {
             return;
@@ -227,7 +215,8 @@ impl Init {
         };
         let steps = [
             (!has_faucet || has_owners).then(|| format!("Set your limits in {policy}, and add each recipient:\n   igra policy add-recipient {policy} ADDRESS")),
-            has_owners.then(|| format!("Each owner signs the policy:\n   igra policy sign {policy} --key KEY")),
+            self.is_creator_owner.then(|| format!("If you have edited the policy by hand, sign it:\n   igra policy sign {policy}")),
+            (has_owners && !self.is_creator_owner).then(|| format!("Each owner signs the policy:\n   igra policy sign {policy} --key KEY")),
             Some(format!("Read the files in {dir}, and apply them:\n   kubectl apply -k {dir}")),
             (!secrets.is_empty()).then(|| format!("Create each pull Secret ({secrets}) in {namespaces}.")),
             has_owners
@@ -236,15 +225,16 @@ impl Init {
                 "Wait for the members, and for their Kaspa nodes:\n   kubectl wait signergroup {name} -n \
                  {namespace} --for=condition=Ready --timeout {timeout}"
             )),
-            (!is_simnet).then(|| format!("See what is missing for production:\n   igra check {name} --keys {keys}")),
-            Some(format!("Move the key backups in {keys} to safe offline locations.")),
-            (!has_faucet).then(|| "Only then, send a small amount to the group's address.".to_owned()),
+            (!is_simnet || self.production).then(|| format!("Check the group and its key backups:\n   igra check {name} --keys {keys}")),
+            Some(format!("Move the files in {keys} to safe offline locations.")),
+            (!has_faucet).then(|| "Only when the check has passed, send a small amount to the group's address.".to_owned()),
             Some(format!("Pay:\n   igra pay {recipient} 1.5 --group {name}")),
         ];
         println!("Next:");
         for (number, step) in (1..).zip(steps.into_iter().flatten()) {
             println!("{number}. {step}");
         }
+        self.print_advice(written, owners);
     }
 }
 
@@ -263,7 +253,7 @@ impl Directory<'_> {
 }
 
 /// The operator cannot read the bucket's URL in the Secret, so the group must name its port.
-fn with_bucket_ports(group: &SignerGroup, for_backup: &Given) -> SignerGroup {
+pub fn with_bucket_ports(group: &SignerGroup, for_backup: &Given) -> SignerGroup {
     let mut group = group.clone();
     if let Some(backup) = &mut group.spec.backup {
         backup.companion.egress_ports.extend(for_backup.egress_ports());
@@ -271,8 +261,8 @@ fn with_bucket_ports(group: &SignerGroup, for_backup: &Given) -> SignerGroup {
     group
 }
 
-/// The policy with an unsigned `spec.signed`, so that the owners need no further file.
-fn write_draft(path: &Path, text: &str, owners: &Owners, group: &SignerGroup) -> Result<()> {
+/// The policy with its `spec.signed`, so that the owners need no further file.
+fn write_signed(path: &Path, text: &str, sign: impl Fn(&PolicyFile) -> Result<SignedPolicy>) -> Result<()> {
     let unsigned = tempfile::NamedTempFile::new()?;
     fs::write(
         &unsigned,
@@ -281,7 +271,7 @@ fn write_draft(path: &Path, text: &str, owners: &Owners, group: &SignerGroup) ->
     let Document::Resource { yaml, rules, .. } = Document::read(unsigned.path())? else {
         unreachable!("the template is a GroupPolicy");
     };
-    file::write_like(unsigned.path(), path, &draft(owners, group, &rules)?, yaml)
+    file::write_like(unsigned.path(), path, &sign(&rules)?, yaml)
 }
 
 /// An absolute path without links, as far as it exists.

@@ -1,6 +1,7 @@
 //! The end of `igra init`: waits for the new group, and says what to do next.
 
 use anyhow::{Result, ensure};
+use igra_config::SignedPolicy;
 use igra_crds::{ConditionStatus, ConditionType};
 use igra_group::Group;
 use serde_json::json;
@@ -8,6 +9,7 @@ use serde_json::json;
 use super::Init;
 use crate::{
     cluster::{Cluster, kubectl, ready},
+    policy::file,
     terminal::{Output, Progress},
 };
 
@@ -52,7 +54,9 @@ impl Init {
             .status
             .as_ref()
             .is_some_and(|status| status.has(ConditionType::Ready, ConditionStatus::True));
-        let has_owners = self.owners.is_some() || self.old.as_ref().is_some_and(|old| old.owners.is_some());
+        let has_owners = self.owners.is_some()
+            || self.old.as_ref().is_some_and(|old| old.owners.is_some())
+            || self.is_creator_owner && self.policy_file().exists();
         if has_owners && (!is_ready || self.old.is_some()) {
             self.confirm_policy(cluster, &group, is_new, progress).await?;
         }
@@ -62,7 +66,7 @@ impl Init {
         if !self.timeout.is_zero() && !is_suspended && !sweeps_for_long {
             group = ready::wait(ConditionType::Ready, cluster, &self.name, *self.timeout, progress).await?;
         }
-        let status = group.status.unwrap_or_default();
+        let status = group.status.clone().unwrap_or_default();
         let (mut address, mut id) = (status.address.unwrap_or_default(), status.group_id.unwrap_or_default());
         if let Some(wallet) = wallet {
             let expected = wallet.wallet().address().to_string();
@@ -94,12 +98,10 @@ Next:
             );
             return Ok(());
         }
-        let allow = match self.owners {
-            Some(_) => {
-                "The owners decide which recipients are allowed: see igra policy add-recipient --help."
-                    .to_owned()
-            }
-            None => format!(
+        let policy = self.policy_file();
+        let allow = match has_owners {
+            true => format!("Allow a recipient:\n   igra policy add-recipient {} ADDRESS", policy.display()),
+            false => format!(
                 "Allow a recipient:
    {}
    kubectl wait grouppolicy {name} -n {namespace} --for=condition=Programmed --timeout 3m",
@@ -111,21 +113,36 @@ Next:
                 )
             ),
         };
-        println!(
-            "
-The group's address: {address}
-
-Next:
-1. Move the key backups in {backup} to safe offline locations.
-   If the cluster is lost, you need the key backups of {quorum} members to recover the funds.
-2. Enable backups of the group's payment history: see igra backup --help.
-3. Send a small amount to the group's address, unless it already has funds.
-4. {allow}
-5. Pay:
-   igra pay ADDRESS 1.5 --group {name}",
-            backup = self.backup.display(),
-            quorum = usize::from(self.threshold).max(group.spec.members.len() / 2 + 1),
-        );
+        let (keys, quorum) =
+            (self.backup.display(), usize::from(self.threshold).max(group.spec.members.len() / 2 + 1));
+        let steps = [
+            self.is_production()
+                .then(|| format!("Check the group and its key backups:\n   igra check {name} --keys {keys}")),
+            Some(format!(
+                "Move the files in {keys} to safe offline locations.\n   If the cluster is lost, you need the key \
+                 backups of {quorum} members to recover the funds."
+            )),
+            group
+                .spec
+                .backup
+                .is_none()
+                .then(|| "Enable backups of the group's payment history: see igra backup --help.".to_owned()),
+            Some(match self.is_production() {
+                true => {
+                    "Only when the check has passed, send a small amount to the group's address.".to_owned()
+                }
+                false => {
+                    "Send a small amount to the group's address, unless it already has funds.".to_owned()
+                }
+            }),
+            Some(allow),
+            Some(format!("Pay:\n   igra pay ADDRESS 1.5 --group {name}")),
+        ];
+        println!("\nThe group's address: {address}\n\nNext:");
+        for (number, step) in (1..).zip(steps.into_iter().flatten()) {
+            println!("{number}. {step}");
+        }
+        self.print_advice(&group, file::complete(&policy).ok().as_ref().map(SignedPolicy::owners));
         Ok(())
     }
 }

@@ -1,7 +1,7 @@
 //! Renders the files of `igra init --dir`. These are pure functions.
 
 use anyhow::{Context, Result, bail};
-use igra_crds::{SignerGroup, convert::group_of};
+use igra_crds::{SignerGroup, checklist::Id, convert::group_of};
 use igra_group::Network;
 use kube::ResourceExt;
 use serde_json::{Value, json};
@@ -23,8 +23,11 @@ pub struct Manifests<'a> {
     pub approver: (&'a str, &'a str),
     pub nodes: Option<NodeManifests>,
     pub has_cert_manager: bool,
+    /// Whether the files include the Namespace and its Roles.
+    pub has_namespace: bool,
 }
 
+#[derive(Clone)]
 pub struct NodeManifests {
     /// Whether one simnet node, with a miner and a faucet, serves all members. Otherwise each has a kaspad.
     pub has_faucet: bool,
@@ -37,16 +40,17 @@ pub fn node_url(network: Network, namespace: &str, group: &str, pod: usize) -> R
     Ok(format!("grpc://kaspad-{pod}.kaspad.{}:{}", nodes_namespace(namespace, group), port(network)?))
 }
 
-/// Adds what a production group needs beyond its members and its policy.
-pub fn harden(spec: &mut Value, name: &str, bucket: Option<&str>) {
+/// Adds TLS and closes the ports, unless the user accepts the risk of doing without.
+pub fn harden(spec: &mut Value, name: &str, accepted: &[Id]) {
     let namespaces = |label: &str, value: &str| json!({"namespaceSelector": {"matchLabels": {label: value}}});
-    spec["api"]["tlsSecretRef"] = json!({"name": format!("{name}-tls")});
-    spec["networkPolicy"] = json!({
-        "apiFrom": [namespaces(hosts::CLIENT_LABEL, name)],
-        "metricsFrom": [namespaces("kubernetes.io/metadata.name", "monitoring")],
-    });
-    if let Some(bucket) = bucket {
-        spec["backup"] = json!({"to": bucket, "every": "1h", "keep": 48});
+    if !accepted.contains(&Id::Tls) {
+        spec["api"]["tlsSecretRef"] = json!({"name": format!("{name}-tls")});
+    }
+    if !accepted.contains(&Id::NetworkPolicy) {
+        spec["networkPolicy"] = json!({
+            "apiFrom": [namespaces(hosts::CLIENT_LABEL, name)],
+            "metricsFrom": [namespaces("kubernetes.io/metadata.name", "monitoring")],
+        });
     }
 }
 
@@ -54,6 +58,12 @@ impl Manifests<'_> {
     /// The name and the text of each file. The Kustomization comes last.
     pub fn files(&self) -> Result<Vec<(&'static str, String)>> {
         let mut files = vec![(GROUP_FILE, self.group()?), (POLICY_FILE, self.policy())];
+        if self.has_namespace {
+            files.push((
+                "namespace.yaml",
+                self.fill(include_str!("manifests/namespace.yaml"), &[]) + &self.roles(),
+            ));
+        }
         if self.has_cert_manager {
             let names = String::from_iter(
                 hosts::all(self.group, &self.namespace()).iter().map(|name| format!("  - {name}\n")),
@@ -82,7 +92,19 @@ impl Manifests<'_> {
         ))
     }
 
-    fn policy(&self) -> String {
+    /// The sample's Roles, with one key holder's for each local member.
+    fn roles(&self) -> String {
+        let sample = include_str!("../../../../manifests/samples/roles.yaml");
+        let sample = sample.replace("metadata:\n", "metadata:\n  namespace: GROUP_NAMESPACE\n");
+        let sample = sample.replace("[treasury-", "[GROUP_NAME-");
+        let (common, of_holder) = sample.rsplit_once("---\n").expect("the sample has several Roles");
+        let local = self.group.spec.members.iter().filter(|member| member.local.is_some());
+        let holders =
+            local.map(|it| format!("---\n{}", of_holder.replace("-alpha", &format!("-{}", it.name))));
+        self.fill(&format!("---\n{common}{}", String::from_iter(holders)), &[])
+    }
+
+    pub fn policy(&self) -> String {
         let ((name, key), (shop, address)) = (self.approver, SHOP);
         let allow = match self.network() {
             Network::Simnet => format!("allow:\n    - {address}\n    names:\n      {shop}: {address}"),

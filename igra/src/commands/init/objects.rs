@@ -4,13 +4,20 @@ use std::collections::BTreeMap;
 
 use anyhow::{Context, Result, ensure};
 use igra_config::HostPort;
-use igra_crds::{GroupPolicy, SignerGroup};
+use igra_crds::{
+    GroupPolicy, SignerGroup,
+    checklist::Id,
+    role::{BACKUP_EVERY, BACKUPS_KEPT},
+};
 use igra_group::Network;
 use k8s_openapi::api::core::v1::LocalObjectReference;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
-use super::{FIRST_DAY_KAS, FIRST_MAX_KAS, Init, manifests};
+use super::{
+    FIRST_DAY_KAS, FIRST_MAX_KAS, Init,
+    manifests::{self, Manifests},
+};
 use crate::keys::{Credentials, Joined, KeysAre, entries, secret_name, vault::Names};
 
 impl Init {
@@ -18,23 +25,47 @@ impl Init {
         format!("{}-tokens", self.name)
     }
 
-    /// It has limits from the start, so that a new destination alone cannot empty the wallet.
-    pub(super) fn first_policy(&self, access: &Credentials) -> Result<GroupPolicy> {
+    pub(super) fn first_policy(&self, group: &SignerGroup, access: &Credentials) -> Result<GroupPolicy> {
         if let Some(old) = &self.old {
             return Ok(old.policy_for(&self.name));
         }
         let approver = access.approver()?.context("the approver key that was just created is missing")?;
+        self.policy_with(group, &approver.public_key())
+    }
+
+    /// It has limits from the start, so that a new destination alone cannot empty the wallet.
+    pub(super) fn policy_with(&self, group: &SignerGroup, approver_key: &str) -> Result<GroupPolicy> {
         let name = self.approver_name();
+        if let Some(old) = &self.old {
+            return Ok(old.policy_for(&self.name));
+        }
+        if self.is_production() {
+            return Ok(serde_yaml::from_str(&self.manifests(group, (&name, approver_key)).policy())?);
+        }
         object(json!({
             "metadata": {"name": self.name},
             "spec": {
                 "amount": {"max": FIRST_MAX_KAS},
                 "volumes": [{"name": "day", "window": {"utcDay": true}, "limit": FIRST_DAY_KAS, "scope": "group"}],
                 "destinations": {"allow": []},
-                "approvers": [{"name": name, "scheme": "schnorr", "publicKey": approver.public_key()}],
+                "approvers": [{"name": name, "scheme": "schnorr", "publicKey": approver_key}],
                 "sources": [{"name": "desk", "api": {"approvers": [name], "approvals": 1}}],
             },
         }))
+    }
+
+    pub(super) fn manifests<'a>(
+        &self,
+        group: &'a SignerGroup,
+        approver: (&'a str, &'a str),
+    ) -> Manifests<'a> {
+        Manifests {
+            group,
+            approver,
+            nodes: None,
+            has_cert_manager: false,
+            has_namespace: self.is_production(),
+        }
     }
 
     pub(super) fn group(&self, members: &[Joined]) -> Result<SignerGroup> {
@@ -99,14 +130,21 @@ impl Init {
         if self.old.is_none() && self.nodes_for(None).is_empty() {
             spec["kaspaNode"] = Value::Null;
         }
-        if self.directory.dir.is_some() {
-            manifests::harden(&mut spec, &self.name, self.directory.bucket.as_deref());
+        if self.directory.dir.is_some() || self.is_production() {
+            manifests::harden(&mut spec, &self.name, &self.accept);
+        }
+        if let Some(bucket) = &self.directory.bucket {
+            spec["backup"] = json!({"to": bucket, "every": BACKUP_EVERY, "keep": BACKUPS_KEPT});
         }
         let mut spec = self.old.iter().fold(spec, |spec, old| old.settings_for(&spec));
         if self.old.iter().any(|old| old.has_self_signed_certificate) {
             spec["api"]["tlsSecretRef"] = json!({"name": format!("{}-tls", self.name)});
         }
-        let mut group: SignerGroup = object(json!({"metadata": {"name": self.name}, "spec": spec}))?;
+        let metadata = json!({"name": self.name, "namespace": self.namespace});
+        let mut group: SignerGroup = object(json!({"metadata": metadata, "spec": spec}))?;
+        let risks = &mut group.spec.accepted_risks;
+        *risks =
+            Id::RISKS.iter().filter(|id| risks.contains(id) || self.accept.contains(id)).copied().collect();
         group.spec.api.inherit_services.extend(self.succeeds.clone().filter(|_| self.inherit_service));
         if !self.image_pull_secret.is_empty() {
             let secrets =

@@ -71,7 +71,7 @@ impl Init {
         Ok(Some(GroupPolicy::new(&self.name, spec)))
     }
 
-    fn policy_file(&self) -> PathBuf {
+    pub(super) fn policy_file(&self) -> PathBuf {
         self.policy.clone().unwrap_or_else(|| format!("{}-policy.yaml", self.name).into())
     }
 
@@ -80,9 +80,9 @@ impl Init {
     }
 
     fn write_draft(&self, owners: &Owners, group: &SignerGroup, access: &Credentials) -> Result<()> {
-        let mut policy = self.first_policy(access)?;
+        let mut policy = self.first_policy(group, access)?;
         policy.metadata.namespace.clone_from(&group.metadata.namespace);
-        let draft = draft(owners, group, &rules_of(&policy.spec)?)?;
+        let draft = self.sign_as_creator(draft(owners, group, &rules_of(&policy.spec)?)?, access)?;
         self.write_group(group)?;
         file::write(&self.policy_file(), &draft, Some(serde_yaml::to_value(policy)?))
     }
@@ -142,10 +142,14 @@ Next:
         progress: &Progress,
     ) -> Result<()> {
         let signed = file::complete(&self.policy_file())?;
-        show(&signed);
+        // A policy that the creator has just signed is the newest, and has no timelock.
+        let is_own = is_new && self.is_creator_owner;
+        if !is_own {
+            show(&signed);
+        }
         let skipped =
             if is_new { Vec::new() } else { would_skip_timelock(cluster, group, &signed, progress).await };
-        confirm::ask(QUESTION, self.yes)?;
+        confirm::ask(QUESTION, self.yes || is_own)?;
         let order = PolicyConfirmation {
             signed: &signed,
             reason: "igra init",

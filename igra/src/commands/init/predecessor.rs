@@ -4,6 +4,7 @@ use anyhow::{Context, Result, ensure};
 use igra_config::{Owners, reserve::descriptor};
 use igra_crds::{
     GroupPolicy, SignerGroup,
+    checklist::{Id, ItemStatus, Settings},
     convert::{group_of, rules_as_signed, signed_policy},
 };
 use igra_group::Group;
@@ -67,6 +68,11 @@ impl Predecessor {
         let spec = &self.group.spec;
         let namesake = spec.members.iter().find(|it| it.name == member).and_then(|it| it.local.as_ref());
         spec.kaspa_node.is_some() || namesake.is_some_and(|local| local.kaspa_node.is_some())
+    }
+
+    pub fn lacks(&self, item: Id) -> bool {
+        let settings = Settings::new(&self.group.spec, &self.wallet, &self.policy.spec);
+        settings.with_status(ItemStatus::Unmet).iter().any(|unmet| unmet.id == item)
     }
 
     pub fn policy_for(&self, name: &str) -> GroupPolicy {

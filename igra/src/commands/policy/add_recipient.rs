@@ -10,7 +10,8 @@ use crate::policy::change::Change;
 pub const EXAMPLES: &str = "Examples:
   igra policy add-recipient policy.yaml kaspa:qq… --name landlord
 
-The command edits the file, keeps its comments, and prints how to sign or apply it. If you have no file, export it:
+The command edits the file, keeps its comments, and prints how to sign or apply it. If you are the group's one owner,
+it also signs the change. If you have no file, export it:
   kubectl get grouppolicy treasury -n treasury -o yaml > policy.yaml";
 
 #[derive(Args, Debug)]

@@ -20,9 +20,9 @@ use crate::{
 pub const EXAMPLES: &str = "Examples:
   igra policy confirm policy.yaml --reason \"anna sent me the file\"
 
-A member that is pinned to owners signs nothing after it gets a new PVC or enters quarantine, until you confirm its
-policy. Get the file from the owners, not from the cluster, where someone may have applied an old policy. You need
-permission to exec into the members' pods.
+The members of a new group sign nothing until you confirm their policy. Neither does a member with a new PVC, unless a
+quorum of the others can confirm it. Get the file from the owners, not from the cluster, where someone may have applied
+an old policy. You need permission to exec into the members' pods.
 
 If all members have lost their PVCs, run `igra recover` instead. It also restores cancels, vetoes, freezes and the
 timelock.";

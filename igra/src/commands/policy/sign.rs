@@ -1,7 +1,5 @@
 //! `igra policy sign`: signs a policy as one of its owners. It needs only files.
 
-mod record;
-
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, bail, ensure};
@@ -11,14 +9,14 @@ use igra_keys::ApproverKey;
 use igra_tx::Script;
 use serde_json::json;
 
-use self::record::Record;
 use crate::{
-    keys::personal,
-    policy::{Document, describe, file, group_file},
+    keys::{Credentials, personal},
+    policy::{Document, describe, file, group_file, owner::serial_after, record::Record},
     terminal::{Output, confirm, now, time},
 };
 
 pub const EXAMPLES: &str = "Examples:
+  igra policy sign policy.yaml
   igra policy sign policy.yaml --owners owners.yaml --config group.yaml --key anna.key
   igra policy sign policy.yaml --old last.yaml --key bo.key
 
@@ -32,10 +30,11 @@ pub struct SignPolicy {
     /// A GroupPolicy, a signer's policy.yaml, or a signed-policy.yaml
     #[arg(value_name = "FILE")]
     policy: PathBuf,
-    /// Your owner key file
+    /// Your owner key file [default: owner.key from your credentials]
     #[arg(long, value_name = "FILE")]
-    key: PathBuf,
-    /// The last signed policy, to compare with. It also supplies the owners, the group and the Kaspa nodes
+    key: Option<PathBuf>,
+    /// The last signed policy, to compare with. It also supplies the owners, the group and the Kaspa nodes [default:
+    /// the file's spec.signed, if the rules have changed since]
     #[arg(long, value_name = "FILE")]
     old: Option<PathBuf>,
     /// With --old: describe the whole policy, and not only its changes
@@ -59,8 +58,9 @@ pub struct SignPolicy {
 
 impl SignPolicy {
     pub fn run(self) -> Result<()> {
-        let old = self.old.as_deref().map(file::complete).transpose()?;
-        let (mut signed, file, resource) = self.choose(old.as_ref())?;
+        let document = Document::read(&self.policy)?;
+        let old = self.old.as_deref().map(file::complete).transpose()?.or_else(|| self.last_in(&document));
+        let (mut signed, file, resource) = self.choose(document, old.as_ref())?;
         let (rules, serial) = (signed.rules(&self.policy)?, signed.binding().serial);
         ensure!(
             serial <= now(),
@@ -72,8 +72,10 @@ impl SignPolicy {
             Script::of_address(network, address).with_context(|| format!("the policy names {address:?}"))?;
         }
         let loosens = old.as_ref().map(|old| loosens(&signed, &rules, old)).transpose()?;
-        let (owner, key) = self.owner(signed.owners())?;
-        let record = Record::beside(&self.key);
+        let key_file = self.key.clone().or_else(|| Credentials::owner_key_for(signed.binding().group));
+        let key_file =
+            key_file.context("your credentials have no owner key for this group: pass it with --key")?;
+        let ((owner, key), record) = (owner(&key_file, signed.owners())?, Record::beside(&key_file));
         let last = record.newest_apart_from(&signed);
         // Only what this owner has already read and signed may be left out.
         let is_their_last =
@@ -105,19 +107,30 @@ impl SignPolicy {
             resource => file::write(&file, &signed, resource)?,
         }
         record.add(&signed);
+        // Otherwise the copy of the key in the credentials would take an earlier policy for the last one.
+        let own = Credentials::owner_key_for(signed.binding().group).filter(|own| *own != key_file);
+        own.iter().for_each(|own| Record::beside(own).add(&signed));
         self.report(&signed, &file, is_resource, loosens);
         Ok(())
+    }
+
+    /// The complete signed policy that a GroupPolicy still has after an edit of its rules.
+    fn last_in(&self, document: &Document) -> Option<SignedPolicy> {
+        let Document::Resource { rules, signed: Some(signed), .. } = document else { return None };
+        let is_edited = signed.rules(&self.policy).is_ok_and(|signed| signed != *rules);
+        (is_edited && signed.lacks() == 0 && self.owners.is_none()).then(|| (**signed).clone())
     }
 
     /// The policy to sign, the file for it, and the resource that it is a part of. If a file has begun the same policy,
     /// that one is chosen, so that the same command again loses no signature.
     fn choose(
         &self,
+        document: Document,
         old: Option<&SignedPolicy>,
     ) -> Result<(SignedPolicy, PathBuf, Option<serde_yaml::Value>)> {
         let is_plain = self.owners.is_none() && self.config.is_empty();
         let out = |otherwise: PathBuf| self.out.clone().unwrap_or(otherwise);
-        match Document::read(&self.policy)? {
+        match document {
             Document::Signed(begun) => {
                 ensure!(
                     is_plain,
@@ -207,23 +220,12 @@ impl SignPolicy {
             "specify the SignerGroup or each member's config.yaml with --config, or the last signed policy \
              with --old",
         )?;
+        let serial = earlier.filter(|it| it.binding().serial == now()).map_or(Ok(now()), serial_after)?;
         Ok(SignedPolicy::new(
-            Binding { group, settings, owners: owners.hash(), serial: now(), nodes },
+            Binding { group, settings, owners: owners.hash(), serial, nodes },
             rules,
             owners,
         ))
-    }
-
-    fn owner(&self, owners: &Owners) -> Result<(String, ApproverKey)> {
-        let secret = personal::secret(&self.key)?;
-        for owner in &owners.keys {
-            let key = ApproverKey::from_secret(owner.scheme, &secret, &self.key.display().to_string())?;
-            if key.public_key() == owner.public_key {
-                return Ok((owner.name.clone(), key));
-            }
-        }
-        let names: Vec<&str> = owners.keys.iter().map(|owner| owner.name.as_str()).collect();
-        bail!("{} is not the key of an owner: the owners are {}", self.key.display(), names.join(", "))
     }
 
     fn report(&self, signed: &SignedPolicy, file: &Path, is_resource: bool, loosens: Option<Vec<String>>) {
@@ -249,6 +251,18 @@ impl SignPolicy {
             }
         }
     }
+}
+
+fn owner(file: &Path, owners: &Owners) -> Result<(String, ApproverKey)> {
+    let secret = personal::secret(file)?;
+    for owner in &owners.keys {
+        let key = ApproverKey::from_secret(owner.scheme, &secret, &file.display().to_string())?;
+        if key.public_key() == owner.public_key {
+            return Ok((owner.name.clone(), key));
+        }
+    }
+    let names: Vec<&str> = owners.keys.iter().map(|owner| owner.name.as_str()).collect();
+    bail!("{} is not the key of an owner: the owners are {}", file.display(), names.join(", "))
 }
 
 /// Copies the old policy's lifted vetoes and freezes, so that none applies again. Returns whether any was missing.

@@ -15,7 +15,13 @@ use kube::ResourceExt;
 
 use crate::{
     cluster::{Cluster, kubectl},
-    keys::{Passphrase, Wrapping, key_files, member, vault::Names},
+    connect::hosts,
+    keys::{
+        Passphrase, Wrapping,
+        certificate::{self, Certificate},
+        key_files, member,
+        vault::Names,
+    },
     policy::group_file,
 };
 
@@ -34,6 +40,8 @@ pub struct Restored {
     pub secrets: Vec<Secret>,
     /// The `local.vault` that the flags ask for, by member.
     pub vault: BTreeMap<String, Option<VaultSettings>>,
+    /// The name of the TLS Secret and its saved certificate, if the cluster lacks it.
+    pub certificate: Option<(String, Certificate)>,
     /// The commands that delete Secrets whose keys predate the owners, if current key backups can replace them.
     deletions: Vec<String>,
 }
@@ -191,6 +199,15 @@ impl KeyBackups {
             if wrapping.vault.is_some() || wrapping.without_vault {
                 restored.vault.insert(name.clone(), wrapping.choose(names, false)?);
             }
+        }
+        if let Some(name) = certificate::missing(cluster, group).await? {
+            let hosts = hosts::all(group, &cluster.namespace);
+            let mut saved = self
+                .backups
+                .iter()
+                .filter(|it| it.has_certificate())
+                .map(|it| Certificate::saved_in(it, passphrase, &hosts));
+            restored.certificate = saved.find_map(|it| it.ok().flatten()).map(|saved| (name, saved));
         }
         wrapping.check_serves(restored.members.len())?;
         ensure!(

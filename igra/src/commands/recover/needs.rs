@@ -1,10 +1,10 @@
 //! Finds what a group needs and no backup holds: Secrets, and the person's permission to exec into pods.
 
-use std::{collections::BTreeSet, mem};
+use std::mem;
 
 use anyhow::{Result, ensure};
 use igra_crds::{SignerGroup, role::Role};
-use k8s_openapi::api::{authorization::v1::SelfSubjectAccessReview, core::v1::Secret};
+use k8s_openapi::api::authorization::v1::SelfSubjectAccessReview;
 use kube::{Api, ResourceExt, api::PostParams};
 use serde_json::json;
 
@@ -21,11 +21,11 @@ pub async fn check(cluster: &Cluster, group: &SignerGroup, members: &[String]) -
     let pods = local().flat_map(|it| &it.pod).chain(&spec.pod);
     let pulls = pods.flat_map(|pod| &pod.image_pull_secrets).flatten().map(|it| it.name.clone());
     // A pod starts without them if its Kubernetes node can get the image.
-    for name in missing(cluster, pulls).await? {
+    for name in cluster.missing_secrets(pulls).await? {
         Progress::new().warn(format!("the image pull Secret {name} does not exist in namespace {namespace}"));
     }
     let mounted = local().flat_map(|it| &it.key_password_secret_ref);
-    let secrets = missing(cluster, mounted.map(|it| it.name.clone())).await?;
+    let secrets = cluster.missing_secrets(mounted.map(|it| it.name.clone())).await?;
     let mut steps = Vec::from_iter(secrets.iter().map(|name| format!("create the Secret {name}")));
     for member in members {
         let pod = format!("{}-{member}-0", group.name_any());
@@ -71,23 +71,13 @@ pub async fn provide_companions(
     }
     let apart = spec.reserve.iter().map(|job| job.key_secret_ref.name.clone());
     let apart = apart.filter(|secret| *secret != Role::Reserve.object_name(&group.name_any()));
-    for secret in missing(cluster, apart).await? {
+    for secret in cluster.missing_secrets(apart).await? {
         steps.push(format!(
             "Put the refill key into the Secret {secret}, as refill.key. Until then, an owner can run `igra \
              reserve refill`."
         ));
     }
     Ok(steps)
-}
-
-async fn missing(cluster: &Cluster, secrets: impl Iterator<Item = String>) -> Result<Vec<String>> {
-    let mut missing = Vec::new();
-    for name in BTreeSet::from_iter(secrets) {
-        if cluster.api::<Secret>().get_metadata_opt(&name).await?.is_none() {
-            missing.push(name);
-        }
-    }
-    Ok(missing)
 }
 
 async fn may_exec(cluster: &Cluster, pod: &str) -> Result<bool> {

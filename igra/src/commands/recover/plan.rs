@@ -93,6 +93,13 @@ impl Plan {
         check_alone(cluster, &saved.about.address).await?;
 
         let (name, mut policy) = (&group.spec.policy_ref.name, saved.policy.clone());
+        if policy["kind"].is_null() {
+            ensure!(
+                policy_file.is_some(),
+                "this group ran without Kubernetes: pass its rules as a GroupPolicy with --policy"
+            );
+            policy = json!(GroupPolicy::new(name, Default::default()));
+        }
         policy["metadata"]["name"] = json!(name);
         if let Some(file) = policy_file {
             let Document::Resource { yaml, .. } = Document::read(file)? else {

@@ -3,13 +3,15 @@
 use std::time::Duration;
 
 use anyhow::{Context, Result, anyhow};
-use igra_api::{ErrorCode, routes};
+use igra_api::{AcceptedToken, ErrorCode, routes};
 use igra_core::StopView;
-use igra_crds::{ConditionType, GroupPolicy, SignerGroup, convert::group_of};
+use igra_crds::{ConditionType, GroupPolicy, RECOVERED, SignerGroup};
 use igra_group::Digest;
-use k8s_openapi::api::core::v1::Secret;
-use kube::{Resource, ResourceExt};
-use serde_json::Value;
+use kube::{
+    Resource, ResourceExt,
+    api::{Patch, PatchParams},
+};
+use serde_json::{Value, json};
 use zeroize::Zeroizing;
 
 use super::{check_quorum, keys::Restored, plan::Plan};
@@ -38,8 +40,8 @@ pub struct Recovery<'a> {
 }
 
 impl Recovery<'_> {
-    /// Returns whether the tokens are new.
-    pub async fn make_objects(&self, restored: &Restored) -> Result<bool> {
+    /// `tokens` are those to restore beside this person's, if the Secret with the tokens is lost.
+    pub async fn make_objects(&self, restored: &Restored, tokens: Option<&[AcceptedToken]>) -> Result<()> {
         let (cluster, Plan { group, new_group, new_policy, saved, .. }) = (self.cluster, self.plan);
         cluster.make_namespace().await?;
         create::<GroupPolicy>(cluster, new_policy.as_ref(), true).await?;
@@ -52,31 +54,32 @@ impl Recovery<'_> {
             restored.members.join(", "),
             cluster.namespace
         ));
+        if let Some((name, certificate)) = &restored.certificate {
+            certificate.store(cluster, name).await?;
+            self.progress.done(format!("the Secret {name} has the certificate that igra init created"));
+        }
         if let Some(name) = certificate::provide(cluster, group).await? {
             self.progress.warn(format!(
                 "the Secret {name} was lost, and now has a self-signed certificate. Put your own certificate \
                  into it, or repeat `igra access create --out` for each application"
             ));
         }
-        let mut has_new_tokens = false;
-        // No backup has tokens, because a revoked token would survive there.
-        if let Some(tokens) = &group.spec.api.tokens_secret_ref
-            && cluster.api::<Secret>().get_metadata_opt(&tokens.name).await?.is_none()
-        {
+        if let Some((secret, others)) = group.spec.api.tokens_secret_ref.as_ref().zip(tokens) {
             let access = Credentials::to(group, saved.about.group_id)?;
-            access.make(group_of(&group.spec).context("the group was checked")?.network(), &[])?;
+            access.make_tokens(&[])?;
             let members = group.spec.members.iter().map(|member| member.name.as_str());
             let administered = Vec::from_iter(members.filter(|member| access.admin_token(member).is_ok()));
             let person = access.name().unwrap_or_else(|| person(None));
-            let secret = Tokens::first(&tokens.name, person, &access, &administered)?;
+            let secret = Tokens::first(&secret.name, (person, &access), &administered, others)?;
             crate::keys::member::create(cluster, &secret).await?;
-            self.progress.done(format!("created API tokens; yours are in {}", access.folder.display()));
-            has_new_tokens = true;
+            self.progress.done(format!("API tokens; yours are in {}", access.folder.display()));
         }
         create::<GroupPolicy>(cluster, new_policy.as_ref(), false).await?;
         create::<SignerGroup>(cluster, new_group.as_ref(), false).await?;
+        let recovered = Patch::Merge(json!({"metadata": {"annotations": {RECOVERED: "true"}}}));
+        cluster.groups().patch_metadata(&group.name_any(), &PatchParams::default(), &recovered).await?;
         self.progress.done("the GroupPolicy and the SignerGroup are in place");
-        Ok(has_new_tokens)
+        Ok(())
     }
 
     /// Starts the members one after another, and sends each the requests that must not be paid. So each quorum has a
@@ -285,13 +288,14 @@ impl Recovery<'_> {
                         forbid in each member's pod".to_owned(),
             None => format!("igra access request --admin --group {name} | igra access grant --admin --group {name} -"),
         };
-        let missing = match self.plan.saved.about.cancels_until {
-            0 => "that still applies, because the backup may lack any of them".to_owned(),
-            until => format!("since {}", time(until)),
+        // Members that were rolled back unnoticed may have dated the backup, so the date is only a hint.
+        let hint = match self.plan.saved.about.cancels_until {
+            0 => "The backup may lack any of them".to_owned(),
+            until => format!("The backup has those that the members knew at {}", time(until)),
         };
         self.progress.warn(format!(
-            "repeat every cancel, veto, freeze and halt {missing}. Do so now, before the group resumes \
-             payments. To cancel, run igra cancel --id ID --source NAME --reason TEXT, for which you need: {rights}"
+            "repeat every cancel, veto, freeze and halt that still applies, before the group resumes payments. \
+             {hint}. To cancel, run igra cancel --id ID --source NAME --reason TEXT, for which you need: {rights}"
         ));
         if !held.is_empty() {
             let answer = self.progress.ask(|| confirm::ask("Have all of them been repeated?", yes));

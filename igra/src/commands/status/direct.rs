@@ -56,7 +56,7 @@ pub(super) async fn show(target: &Target, output: Output) -> Result<()> {
     println!("{threshold} of {} on {}, as seen by {}\n", members.len(), network, visible(member));
     println!("address  {}\nstate    {state}", visible(address));
     print_money(&inside);
-    print_holds(&inside.seen);
+    print_holds(&inside);
     println!();
     for MemberAnswer { name, version, trouble, .. } in members {
         let state =

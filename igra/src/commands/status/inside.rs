@@ -1,6 +1,6 @@
 //! The part of `igra status` that needs a token: funds, stops and waiting payments.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::{Context, Result};
 use futures::future::join_all;
@@ -33,10 +33,15 @@ pub struct Reached {
     pub is_unfunded: bool,
     /// How many members report a freeze.
     pub frozen: usize,
+    halts: Halts,
 }
+
+/// The members that are halted, by who halted them and why. The health checks leave that out.
+type Halts = BTreeMap<String, Vec<String>>;
 
 pub struct Inside {
     pub seen: GroupAnswer,
+    halts: Halts,
     /// The first ones, each with its explanation.
     waiting: Vec<EventAnswer>,
     /// Whether there are more events than were looked at.
@@ -60,20 +65,26 @@ impl Reached {
         let frozen = views.iter().flatten().filter(|view| view.freeze().is_some());
         let frozen = BTreeSet::from_iter(frozen.map(|view| &view.state.member)).len();
         let has_unmarked_stop = views.iter().flatten().any(|view| view.has_unmarked_stop);
+        let mut halts = Halts::new();
+        for view in views.iter().flatten() {
+            if let Some(halt) = &view.halt {
+                halts.entry(halt.text.clone()).or_default().push(view.member.clone());
+            }
+        }
         // A member that is down must not hide why the others refuse.
         let best =
             views.into_iter().min_by_key(|view| view.as_ref().err().map(|error| !error.is::<Refusal>()));
         let mut seen = best.context("the group has no members in this cluster")??;
         seen.state.has_unmarked_stop = has_unmarked_stop;
-        Ok(Self { signers, is_unfunded, frozen, seen })
+        Ok(Self { signers, is_unfunded, frozen, seen, halts })
     }
 
     /// At the deadline, it returns the waiting payments that it has by then.
     pub async fn look_inside(self, deadline: Deadline) -> Result<Inside> {
-        let Self { mut signers, seen, .. } = self;
+        let Self { mut signers, seen, halts, .. } = self;
         let last_backup = deadline.wait(WHO, first_answer(&mut signers, routes::LAST_BACKUP, &())).await?;
         let last_backup = last_backup.saved.map(|at| at.0);
-        let mut inside = Inside { seen, waiting: Vec::new(), more: true, last_backup, inflow: None };
+        let mut inside = Inside { seen, halts, waiting: Vec::new(), more: true, last_backup, inflow: None };
         deadline.wait(WHO, async { Ok(inside.read_payments(&mut signers).await) }).await.unwrap_or(Ok(()))?;
         Ok(inside)
     }
@@ -96,7 +107,9 @@ impl Inside {
     }
 
     pub fn add_to(&self, all: &mut Value) {
-        let Self { seen, waiting, more, last_backup, inflow } = self;
+        let Self { seen, halts, waiting, more, last_backup, inflow } = self;
+        all["halts"] =
+            halts.iter().map(|(text, members)| json!({"members": members, "text": text})).collect();
         all["lastBackup"] = json!(last_backup);
         all["warnings"] =
             inflow.iter().map(|message| json!({"reason": "internal_fees", "message": message})).collect();
@@ -130,7 +143,10 @@ pub fn print_money(Inside { seen, inflow, .. }: &Inside) {
     }
 }
 
-pub fn print_holds(seen: &GroupAnswer) {
+pub fn print_holds(Inside { seen, halts, .. }: &Inside) {
+    for (text, members) in halts {
+        println!("halted   {}: {}", visible(&members.join(", ")), visible(text));
+    }
     if seen.has_unmarked_stop {
         println!("warning  {UNMARKED}");
     }

@@ -1,4 +1,4 @@
-//! Notices the changes that a backup should have at once: cancels, vetoes, freezes, halts and policies.
+//! Notices the changes that a backup should have at once: cancels, vetoes, freezes, halts, policies and tokens.
 
 use std::{collections::BTreeSet, time::Duration};
 

@@ -2,6 +2,7 @@
 
 use anyhow::{Result, bail, ensure};
 use igra_api::GroupAnswer;
+use igra_core::Incomplete;
 
 use crate::backup::Hold;
 
@@ -10,7 +11,16 @@ const HOLDS: [Hold; 2] = [Hold::AwaitsRepeatedCancels, Hold::AfterRecovery];
 /// Whether a member may know less than the newest backup. A backup of such members alone would hide a running timelock
 /// and the old halts from `igra recover`, and would claim to have all cancels until now.
 pub(super) fn awaits_recovery(view: &GroupAnswer) -> bool {
-    shows_a_loss(view) || view.history().is_some_and(|history| !history.decided) && !was_recovered(view)
+    shows_a_loss(view) || view.history().is_some_and(|history| !history.decided)
+}
+
+/// Whether a member can vouch that there are no other stops than its own. A gap may hide a mark, and a recovery may be
+/// waiting for a person to repeat the stops.
+pub(super) fn knows_all_stops(view: &GroupAnswer) -> bool {
+    !awaits_recovery(view)
+        && view.quarantine.is_none()
+        && !HOLDS.iter().any(|hold| hold.is_among_halts_of(view))
+        && view.history().is_none_or(|history| history.incomplete != Some(Incomplete::Gap))
 }
 
 /// `views` are those of the `members` that responded, and all await a recovery. Fails if one of them may only be waiting
@@ -58,6 +68,24 @@ mod tests {
             "console: repeat the cancels and stops since the backup, and run igra recover again"
         )));
         assert!(!awaits(halt("console: maintenance")) && !awaits(policy(true)));
+    }
+
+    #[test]
+    fn an_earlier_recovery_does_not_make_a_member_a_witness() {
+        let reason = "console: igra recover: cancels and stops were repeated";
+        let knows = |mut view: Value| {
+            view["interventions"] =
+                json!([{"utc": 1, "about": "", "kind": "halt_cleared", "reason": reason}]);
+            knows_all_stops(&group_view::sample(view))
+        };
+        let halts =
+            "console: repeat the cancels and stops since the backup, and run igra recover again; anna: theft";
+
+        assert!(knows(policy(true)));
+        assert!(!knows(unread()));
+        assert!(!knows(json!({"history": {"decided": true, "moved": false, "incomplete": "gap"}})));
+        assert!(!knows(json!({"halt": {"cause": "administrator", "text": halts, "since": 1}})));
+        assert!(!knows(json!({"quarantine": {"causes": ["store_behind"], "since": 1, "missing": []}})));
     }
 
     #[test]

@@ -9,6 +9,7 @@ use tokio::time::{Instant, sleep, timeout};
 
 use super::{Attempt, BackupJob, LONGEST_RUN};
 use crate::{
+    backup::{BackupLocation, saved},
     connect::is_refusal,
     jobs::{health, run::Sigterm},
     terminal::{Progress, in_words, now},
@@ -66,7 +67,10 @@ async fn repeat(interval: Duration, listen: Option<SocketAddr>, job: &BackupJob)
         let changed = async {
             sleep(allowance.pause(Instant::now())).await;
             match &attempt.seen {
-                Some(seen) => seen.until_outdated(job).await,
+                Some(seen) => tokio::select! {
+                    () = seen.until_outdated(job) => {}
+                    () = until_deleted(attempt.saved.as_ref()) => {}
+                },
                 None => pending::<()>().await,
             }
         };
@@ -74,6 +78,14 @@ async fn repeat(interval: Duration, listen: Option<SocketAddr>, job: &BackupJob)
         if has_changed {
             allowance.spend(Instant::now());
         }
+    }
+}
+
+async fn until_deleted(backup: Option<&(BackupLocation, String)>) {
+    let Some((place, name)) = backup else { return pending().await };
+    sleep(SPACING).await;
+    while saved::names(place).await.is_ok_and(|names| names.contains(name)) {
+        sleep(SPACING).await;
     }
 }
 

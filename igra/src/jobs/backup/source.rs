@@ -16,7 +16,7 @@ use crate::{
     cluster::Cluster,
     connect::{Signer, urls::CompanionUrlFlags},
     keys::Credentials,
-    policy::group_file,
+    policy::{Document, file, group_file},
 };
 
 /// The group's manifests and the members' URLs, for a backup without the cluster.
@@ -42,16 +42,31 @@ impl SourceFiles {
     /// `None` without `--config`.
     pub async fn source(&self) -> Result<Option<BackupSource>> {
         let urls = self.urls.resolve()?;
-        let Some((config, policy)) = self.config.as_deref().zip(self.policy.as_deref()) else {
-            ensure!(!urls.are_given(), "--url needs the group's manifests: add --config and --policy");
+        let Some(config) = &self.config else {
+            ensure!(
+                !urls.are_given(),
+                "--url needs the group's manifest or a member's config.yaml: add --config"
+            );
             return Ok(None);
         };
-        let (group, wallet) = group_file::resource(config)?;
-        let name =
-            group.metadata.name.with_context(|| format!("{} has no metadata.name", config.display()))?;
-        let manifest = in_file::<SignerGroup>(config, &name)?;
-        let policy = in_file::<GroupPolicy>(policy, &group.spec.policy_ref.name)?;
-        let signers = urls.signers(&urls.token()?).await;
+        let (group, wallet) = group_file::as_resource(config)?;
+        let name = group.metadata.name.clone();
+        let name = name.with_context(|| format!("{} has no metadata.name", config.display()))?;
+        let (manifest, policy) = match group_file::manifests(config)?.is_empty() {
+            true => (
+                json!(group),
+                of_member(&self.policy.clone().map_or_else(|| group_file::policy_of(config), Ok)?)?,
+            ),
+            false => {
+                let policy = self.policy.as_ref().unwrap_or(config);
+                (
+                    in_file::<SignerGroup>(config, &name)?,
+                    in_file::<GroupPolicy>(policy, &group.spec.policy_ref.name)?,
+                )
+            }
+        };
+        let token = urls.access().and_then(|access| access.backup_token());
+        let signers = urls.signers(&token.map_or_else(|| urls.token(), |token| Ok(Some(token)))?).await;
         for (at, Signer { member, .. }) in signers.iter().enumerate() {
             ensure!(
                 group.spec.members.iter().any(|it| it.name == *member),
@@ -82,7 +97,10 @@ impl BackupSource {
             group_of(&group.spec).context("the SignerGroup is not valid: run `igra status` for details")?;
         let (token, made) = match token_file {
             _ if group.spec.api.tokens_secret_ref.is_none() => (Zeroizing::default(), None),
-            None => (Credentials::to(group, wallet.id())?.token()?, None),
+            None => {
+                let access = Credentials::to(group, wallet.id())?;
+                (access.backup_token().map_or_else(|| access.token(), Ok)?, None)
+            }
             Some(file) => {
                 let text = fs::read_to_string(file).map(Zeroizing::new);
                 let text = text.with_context(|| format!("could not read {}", file.display()))?;
@@ -100,6 +118,13 @@ impl BackupSource {
                 .collect(),
         })
     }
+}
+
+/// A signer's own policy file, once it has been found valid.
+fn of_member(file: &Path) -> Result<Value> {
+    let (content, yaml) = file::read_yaml(file)?;
+    Document::parse(file, &content, yaml.clone())?;
+    Ok(serde_json::to_value(yaml)?)
 }
 
 fn in_file<K: Resource<DynamicType = ()>>(file: &Path, name: &str) -> Result<Value> {

@@ -5,12 +5,13 @@ use igra_crds::{ConditionStatus, ConditionType, Reason};
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Condition;
 
 /// These do not end by themselves. A missing policy does, because it often comes a moment after its group.
-const NEED_A_PERSON: [Reason; 16] = [
+const NEED_A_PERSON: [Reason; 17] = [
     Reason::InvalidSpec,
     Reason::InvalidPolicy,
     Reason::NotSupportedYet,
     Reason::ImageNotAllowed,
     Reason::WalletTaken,
+    Reason::UnsafeForMainnet,
     Reason::Unreadable,
     Reason::ForeignFields,
     Reason::ForeignOwner,

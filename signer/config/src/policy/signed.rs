@@ -7,7 +7,7 @@ use std::{
     path::Path,
 };
 
-use igra_group::{Digest, Group, GroupId, Network, tagged_hash};
+use igra_group::{Digest, Group, GroupId, tagged_hash};
 use serde::{Deserialize, Serialize};
 
 use super::{fail, no_doubles, reserve};
@@ -163,9 +163,6 @@ impl SignedPolicy {
                 "signatures",
                 format!("{threshold} owners must sign the policy, but only {given} signed"),
             );
-        }
-        if threshold < 2 && group.network() == Network::Mainnet {
-            return fail("owners.threshold", "must be at least 2 on mainnet");
         }
         if *id != group.id() {
             return fail(

@@ -41,6 +41,16 @@ pub(crate) const AT_THE_SOCKET: &str = "console";
 /// The tokens that one member accepts, as hashes.
 pub struct Tokens(Vec<TokenEntry>);
 
+impl Access {
+    pub(crate) fn tokens(&self) -> Vec<TokenEntry> {
+        match self {
+            Self::Tokens(tokens) => tokens.borrow().iter().flat_map(|tokens| tokens.0.clone()).collect(),
+            Self::WithoutOrders(access) => access.tokens(),
+            Self::Open { .. } | Self::Socket => Vec::new(),
+        }
+    }
+}
+
 impl Tokens {
     /// The tokens of a checked file, without those that are only for other members.
     pub fn new(file: &TokensFile, member: &str) -> Self {

@@ -87,7 +87,10 @@ async fn require_tls_and_token(fleet: &mut Fleet) -> anyhow::Result<()> {
     run(fleet, "openssl", &request).await?;
     let (folder, token) = (fleet.folder().to_owned(), format!("{:032x}", rand::random::<u128>()));
     let entry = json!({"name": "desk", "hash": TokenHash::of(token.as_bytes()).to_string(), "roles": ["submit", "read"]});
-    fs::write(folder.join("tokens.yaml"), json!({"tokens": [entry]}).to_string())?;
+    let for_backups = format!("{token}-backup");
+    let of_backups = json!({"name": "desk-backup", "hash": TokenHash::of(for_backups.as_bytes()).to_string(), "roles": ["read"]});
+    fs::write(folder.join("backup.token"), for_backups)?;
+    fs::write(folder.join("tokens.yaml"), json!({"tokens": [entry, of_backups]}).to_string())?;
     fs::write(folder.join("api.token"), &token)?;
     let certificate = reqwest::Certificate::from_pem(&fs::read(folder.join(CERTIFICATE))?)?;
     for signer in &mut fleet.signers {

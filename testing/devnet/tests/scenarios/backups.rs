@@ -124,6 +124,38 @@ async fn a_backup_of_reverted_members_does_not_claim_to_have_their_stops() {
     }
 }
 
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_group_without_kubernetes_is_checked_and_backed_up_with_a_members_config() {
+    let work = async |testbed: &mut Testbed| {
+        let fleet = &testbed.fleet;
+        let config = format!("--config={}", fleet.signers[0].config_file.display());
+        let urls =
+            Vec::from_iter(fleet.signers.iter().map(|it| format!("--url={}={}", it.name, it.api.url())));
+        let igra = async |words: &str| {
+            let mut igra = Command::new(signer_binary(None)?.with_file_name("igra"));
+            igra.args(words.split(' '))
+                .arg(&config)
+                .args(urls.iter().filter(|_| words.starts_with("backup")));
+            let done = igra.current_dir(fleet.folder()).env_clear().env("IGRA_HOME", "home").output().await?;
+            anyhow::Ok(String::from_utf8([done.stdout, done.stderr].concat())?)
+        };
+        let backup = "backup --to saved --access . --member-cert tls.crt";
+        let mut told =
+            vec![igra("check").await?, igra("access request --name bo").await?, igra(backup).await?];
+        let folders = fs::read_dir(fleet.folder().join("saved/group"))?.flatten();
+        told.extend(folders.filter_map(|it| fs::read_to_string(it.path().join("backup.json")).ok()));
+        fs::remove_file(fleet.folder().join("backup.token"))?;
+        told.push(igra(backup).await?);
+        Ok(told)
+    };
+    let options = TestbedOptions::new(Profile::Production, Sompi(100 * SOMPI_PER_KAS));
+
+    let told = Testbed::run(&options, pending(), work).await.unwrap().unwrap();
+
+    let expected = ["met       owners", "approverKey", SAVED, r#""name": "desk""#, "lacks the role backup"];
+    assert!(told.len() == 5 && told.iter().zip(expected).all(|(told, it)| told.contains(it)), "{told:#?}");
+}
+
 /// Halts the members, and reverts them to a snapshot from before. Returns when they have found their marks.
 async fn lose_a_halt(signers: &mut [Signer]) -> Result<()> {
     let snapshots = signers.iter().map(Signer::snapshot).collect::<Result<Vec<_>>>()?;

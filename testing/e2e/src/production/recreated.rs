@@ -111,7 +111,9 @@ pub(super) async fn lose_disks(shell: &Shell<'_>) -> Result<()> {
 
 async fn recover(shell: &Shell<'_>) -> Result<()> {
     let recover = format!("{RECOVER} --bucket-env s3.env --yes");
-    shell.run("kubectl delete secret fund-tls fund--backup -n fund").await?;
+    for secret in ["fund-tls", "fund--backup"] {
+        shell.stage.kubectl.remove_keys(GROUP, secret).await?;
+    }
     for step in ["the timelock runs at", "repeat every cancel"] {
         shell.kill_at(&recover, step).await?;
     }

@@ -77,6 +77,7 @@ pub const ALL: &[Scenario] = scenarios! {
     RECOVERY, [Node], "a recovery keeps the owners' timelock" => timelock::survives_a_recovery;
     RECOVERY, [Node, S3], "Git recreates a group that lost its disks" => production::recreated::pays_nothing_forbidden;
     RECOVERY, [Node, S3], "a halt survives the revert of all volumes" => production::reverted::pays_nothing_after_a_halt;
+    RECOVERY, [Node, S3], "a new user's group is safe" => production::new_user::is_safe_with_the_fewest_flags;
     RECOVERY, [Node, S3], "everyday tasks take few commands" => production::everyday::tasks_take_few_commands;
     RECOVERY, [Node, S3, Vault], "plain manifests and a locked bucket" => plain::comes_back_from_a_locked_bucket;
     PLATFORM, [Node], "three key holders share a cluster" => key_holders::each_keeps_one_key;

@@ -1,4 +1,5 @@
 use clap::Parser;
+use igra_crds::role::Role;
 use igra_keys::Entry;
 use serde::Deserialize;
 use serde_yaml::{Deserializer, Value};
@@ -158,10 +159,10 @@ fn files_for(flags: &str) -> Result<Vec<(&'static str, String)>> {
         let entry = json!({"name": name, "network": init.network(), "publicKey": public_key, "transportId": transport_id});
         Joined { entry: serde_json::from_value::<Entry>(entry).unwrap(), keys: KeysAre::Here }
     });
-    let mut group = init.group(&Vec::from_iter(members))?;
-    group.metadata.namespace = Some(init.namespace.clone());
+    let group = init.group(&Vec::from_iter(members))?;
     let nodes = init.node.is_empty().then(|| init.nodes(None)).transpose()?;
-    Manifests { group: &group, approver: ("anna", ANNA), nodes, has_cert_manager: true }.files()
+    Manifests { nodes, has_cert_manager: !init.is_production(), ..init.manifests(&group, ("anna", ANNA)) }
+        .files()
 }
 
 fn parsed<'a>(flags: impl IntoIterator<Item = &'a str>) -> Result<Init> {

@@ -1,5 +1,5 @@
 use ed25519_dalek::{Signer, SigningKey};
-use igra_group::Sompi;
+use igra_group::{Network, Sompi};
 
 use super::*;
 use crate::{AmountRule, ApiSource, ApproverScheme, GroupConfig, SourceRule};
@@ -62,12 +62,12 @@ fn a_signed_policy_is_valid_only_for_its_own_owners_group_and_settings() {
 }
 
 #[test]
-fn one_owner_alone_is_not_enough_on_mainnet() {
+fn one_owner_is_enough_on_mainnet() {
     let group = group_on(Network::Mainnet, "a1");
     let mut signed = SignedPolicy::new(binding(&group, &owners(1)), &rules(), owners(1));
     sign(&mut signed, "anna");
 
-    assert_eq!(signed.check_for(&group, owners(1).hash()).unwrap_err().key, "owners.threshold");
+    assert_eq!(signed.check_for(&group, owners(1).hash()), Ok(()));
 }
 
 #[test]

@@ -1,37 +1,65 @@
-//! The items that a SignerGroup and its GroupPolicy decide alone. These are pure functions.
+//! The items of the production checklist that a SignerGroup and its GroupPolicy decide. `igra check` reports them, and
+//! `igra init` and the operator refuse a new mainnet group with an unmet one. These are pure functions.
+
+mod item;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use igra_config::{Owners, SignedPolicy};
-use igra_crds::{
-    GroupPolicySpec, ScopeName, SignerGroupSpec,
-    convert::{local_nodes, policy, problems::Problems, rules_as_signed, rules_of, signed, signed_policy},
-};
-use igra_group::{Depths, Group, Network};
+use igra_config::{Owners, PolicyFile, Scope, SourceRule, Window};
+use igra_group::{Above, Depths, Group, Network};
 use k8s_openapi::{api::networking::v1::NetworkPolicyPeer, apimachinery::pkg::apis::meta::v1::LabelSelector};
 
-use super::item::{Id, Item};
-use crate::policy::describe::idle_line;
+pub(crate) use self::item::schema_of_risks;
+pub use self::item::{Id, Item, ItemStatus};
+use crate::{
+    GroupPolicySpec, SignerGroupSpec,
+    convert::{local_nodes, policy, problems::Problems, rules_as_signed, signed, signed_policy},
+    role::BACKUP_EVERY,
+};
 
 const SIGNED_POLICIES: &str = "docs/guides/require-signed-policies.md";
+/// The age at which the alert `IgraBackupOld` fires.
+const OLD_BACKUP_SECONDS: u64 = 16 * 3_600;
+/// A large backup takes a while.
+const BACKUP_TAKES_SECONDS: u64 = 1_800;
 
 pub struct Settings<'a> {
-    pub name: &'a str,
     pub group: &'a SignerGroupSpec,
     pub wallet: &'a Group,
-    pub policy: &'a GroupPolicySpec,
+    pub rules: PolicyFile,
+    /// Why the policy does not count for this group.
+    pub problem: Option<String>,
+    /// The owners who have signed the policy, or who will.
+    pub owners: Option<Owners>,
 }
 
-impl Settings<'_> {
+impl<'a> Settings<'a> {
+    pub fn new(group: &'a SignerGroupSpec, wallet: &'a Group, spec: &GroupPolicySpec) -> Self {
+        let mut problems = Problems::default();
+        match rules_as_signed(spec) {
+            Ok(rules) => policy::fits(&rules, wallet, &mut problems),
+            Err(problem) => problems.0.push(problem),
+        }
+        signed::fits(spec, wallet, &mut problems);
+        signed::names_nodes(group, spec, &mut problems);
+        Self {
+            group,
+            wallet,
+            rules: policy::readable_rules(spec, None, &mut Problems::default()),
+            problem: problems.0.first().map(ToString::to_string),
+            owners: signed_policy(spec).and_then(Result::ok).map(|signed| signed.owners().clone()),
+        }
+    }
+
+    /// What Igra cannot supply is only a warning: further owners, their timelock, and Vault.
     pub fn items(&self) -> Vec<Item> {
-        let owners = self.signed().map(|signed| signed.owners().clone());
         let mut items = vec![
             self.group_size(),
             self.depths(),
             self.shared_nodes(),
             self.valid_policy(),
-            enough_owners(owners.as_ref()),
-            timelock(owners.as_ref()),
+            enough_owners(self.owners.as_ref()),
+            timelock(self.owners.as_ref()),
             self.administrators(),
             self.guardians(),
             self.spending_limit(),
@@ -42,12 +70,25 @@ impl Settings<'_> {
             self.network_policy(),
         ];
         items.extend(self.group.forwarder.as_ref().map(|_| self.consolidation()));
-        items.extend(self.policy.restrictions.reserve.as_ref().map(|_| self.refill_job()));
+        items.extend(self.rules.restrictions.reserve.as_ref().map(|_| self.refill_job()));
+        items.push(self.backups());
+        items.extend(self.plain_keys());
+        for item in items.iter_mut().filter(|item| item.status != ItemStatus::Met) {
+            if self.group.accepted_risks.contains(&item.id) {
+                item.status = ItemStatus::Accepted;
+            }
+        }
         items
     }
 
-    pub fn signed(&self) -> Option<SignedPolicy> {
-        signed_policy(self.policy)?.ok()
+    pub fn with_status(&self, status: ItemStatus) -> Vec<Item> {
+        self.items().into_iter().filter(|item| item.status == status).collect()
+    }
+
+    /// The age in seconds that the newest backup may have. `None` if the group declares no backups.
+    pub fn oldest_backup(&self) -> Option<u64> {
+        let every = self.group.backup.as_ref()?.every.as_deref().unwrap_or(BACKUP_EVERY);
+        Some(policy::seconds(every)? + BACKUP_TAKES_SECONDS)
     }
 
     fn group_size(&self) -> Item {
@@ -98,23 +139,14 @@ impl Settings<'_> {
     }
 
     fn valid_policy(&self) -> Item {
-        let mut problems = Problems::default();
-        match rules_as_signed(self.policy) {
-            Ok(rules) => policy::fits(&rules, self.wallet, &mut problems),
-            Err(problem) => problems.0.push(problem),
-        }
-        signed::fits(self.policy, self.wallet, &mut problems);
-        signed::names_nodes(self.group, self.policy, &mut problems);
-        match problems.0.first() {
+        match &self.problem {
             None => Id::Policy.met("the policy is valid for this group"),
-            Some(problem) => {
-                Id::Policy.unmet(problem.to_string(), "correct the policy, and have any owners sign it")
-            }
+            Some(problem) => Id::Policy.unmet(problem, "correct the policy, and have any owners sign it"),
         }
     }
 
     fn administrators(&self) -> Item {
-        match self.policy.restrictions.administrators.join(", ") {
+        match self.rules.restrictions.administrators.join(", ") {
             names if names.is_empty() => Id::Administrators.unmet(
                 "in a group with owners, cancelling and resuming need kubectl exec, which reveals the keys",
                 "name approvers in the policy's `administrators`",
@@ -124,7 +156,7 @@ impl Settings<'_> {
     }
 
     fn guardians(&self) -> Item {
-        match self.policy.restrictions.guardians.join(", ") {
+        match self.rules.restrictions.guardians.join(", ") {
             names if names.is_empty() => Id::Guardians.unmet(
                 "nobody can veto a payment or freeze the group",
                 "name approvers in the policy's `guardians`",
@@ -134,11 +166,13 @@ impl Settings<'_> {
     }
 
     fn spending_limit(&self) -> Item {
-        match self.policy.volumes.iter().find(|limit| limit.scope == ScopeName::Group) {
+        match self.rules.volumes.iter().find(|limit| limit.scope == Scope::Group) {
             Some(limit) => {
-                let window =
-                    limit.window.seconds.map_or("day".to_owned(), |seconds| format!("{seconds} seconds"));
-                Id::SpendingLimit.met(format!("the group pays at most {} KAS per {window}", limit.limit))
+                let window = match limit.window {
+                    Window::Rolling { seconds } => format!("{seconds} seconds"),
+                    Window::UtcDay => "day".to_owned(),
+                };
+                Id::SpendingLimit.met(format!("the group pays at most {} per {window}", limit.limit_sompi))
             }
             None => Id::SpendingLimit.unmet(
                 "no spending limit caps the loss if an application's key is stolen",
@@ -148,7 +182,7 @@ impl Settings<'_> {
     }
 
     fn approvers(&self) -> Item {
-        match self.policy.sources.iter().find(|it| it.api.as_ref().is_some_and(|api| api.trust_ingress)) {
+        match self.rules.sources.iter().find(|it| it.api().is_some_and(|api| api.trust_ingress)) {
             None => Id::Approvers.met("every source requires signed requests"),
             Some(source) => Id::Approvers.unmet(
                 format!(
@@ -163,15 +197,10 @@ impl Settings<'_> {
     fn large_payments(&self) -> Item {
         let fix = "add a tier to the policy's `above` that needs a wait or a further approver: see \
                    docs/guides/approve-and-veto-payments.md";
-        let Ok(rules) = rules_of(self.policy) else {
-            return Id::LargePayments.unknown("the policy is not valid");
-        };
-        let tiers = &rules.restrictions.above;
-        match (tiers.iter().find(|tier| idle_line(tier, &rules).is_empty()), tiers.first()) {
+        let (rules, tiers) = (&self.rules, &self.rules.restrictions.above);
+        match (tiers.iter().find(|tier| why_idle(tier, rules).is_empty()), tiers.first()) {
             (Some(tier), _) => Id::LargePayments.met(tier.to_string()),
-            (None, Some(idle)) => {
-                Id::LargePayments.unmet(idle_line(idle, &rules).join(" ").replace("Warning: ", ""), fix)
-            }
+            (None, Some(idle)) => Id::LargePayments.unmet(why_idle(idle, rules).join("; "), fix),
             (None, None) => {
                 Id::LargePayments.unmet("a large payment needs no more approvals than a small one", fix)
             }
@@ -217,7 +246,7 @@ impl Settings<'_> {
     }
 
     fn consolidation(&self) -> Item {
-        match self.policy.consolidate {
+        match self.rules.consolidate {
             Some(_) => Id::Consolidation.met("the group consolidates forwarded deposits"),
             None => Id::Consolidation.unmet(
                 "each deposit stays a UTXO, until the forwarder pauses for lack of memory",
@@ -235,13 +264,69 @@ impl Settings<'_> {
             ),
         }
     }
+
+    fn backups(&self) -> Item {
+        match (&self.group.backup, self.oldest_backup()) {
+            (Some(declared), Some(..=OLD_BACKUP_SECONDS)) => {
+                Id::Backups.met(format!("backups go to {}", declared.to))
+            }
+            (Some(_), _) => {
+                Id::Backups.unmet("the backups are too rare", "set spec.backup.every to a few hours at most")
+            }
+            (None, _) => Id::Backups.unmet(
+                "no backups are declared, and without one a recovered group cannot tell which requests it has paid",
+                "set spec.backup: see docs/guides/back-up-and-recover.md",
+            ),
+        }
+    }
+
+    /// `None` if all members declare Vault, because only a running group shows whether their keys are wrapped.
+    fn plain_keys(&self) -> Option<Item> {
+        let plain =
+            self.group.members.iter().filter(|it| it.local.as_ref().is_some_and(|it| it.vault.is_none()));
+        let names = Vec::from_iter(plain.map(|member| member.name.as_str())).join(", ");
+        (!names.is_empty()).then(|| {
+            Id::PlainKeys.warning(
+                format!("Secrets and etcd backups contain the keys of {names}"),
+                "guard every etcd backup like the keys, or see docs/guides/wrap-keys-with-vault.md",
+            )
+        })
+    }
+}
+
+/// Why an approval tier holds fewer payments than it seems to. Empty if it holds them all.
+pub fn why_idle(tier: &Above, rules: &PolicyFile) -> Vec<String> {
+    let amount = tier.amount.0;
+    if rules.amount.max_sompi.is_some_and(|max| max <= amount) {
+        return vec![format!(
+            "no payment may be above {amount}, so the approval tier for that amount never applies"
+        )];
+    }
+    let is_enough = |source: &&SourceRule| {
+        let Some(api) = source.api() else { return false };
+        let among = api.approvers.iter().filter(|name| tier.approvers.contains(name)).count();
+        tier.wait.is_none() && among.min(api.approvals.into()) >= usize::from(tier.approvals)
+    };
+    let why = |source: &SourceRule| {
+        format!(
+            "the approvers who sign a request of the source {} can satisfy the approval tier above {amount} \
+             without anyone else",
+            source.name
+        )
+    };
+    rules.sources.iter().filter(is_enough).map(why).collect()
 }
 
 fn enough_owners(owners: Option<&Owners>) -> Item {
-    let fix = format!("require the signatures of at least two owners: see {SIGNED_POLICIES}");
     match owners {
-        None => Id::Owners.unmet("anyone who can edit the GroupPolicy can redirect the funds", fix),
-        Some(Owners { threshold: 1, .. }) => Id::Owners.unmet("one owner alone can change the policy", fix),
+        None => Id::Owners.unmet(
+            "anyone who can edit the GroupPolicy can redirect the funds",
+            format!("have owners sign the policy: see {SIGNED_POLICIES}"),
+        ),
+        Some(Owners { threshold: 1, .. }) => Id::Owners.warning(
+            "one owner alone can change the policy",
+            format!("require the signatures of at least two owners: see {SIGNED_POLICIES}"),
+        ),
         Some(Owners { threshold, keys, .. }) => {
             Id::Owners.met(format!("{threshold} of {} owners must sign each policy", keys.len()))
         }
@@ -251,7 +336,7 @@ fn enough_owners(owners: Option<&Owners>) -> Item {
 fn timelock(owners: Option<&Owners>) -> Item {
     match owners.and_then(|owners| owners.delay).filter(|delay| delay.seconds() > 0) {
         Some(delay) => Id::Timelock.met(format!("a policy that allows more waits for {delay}")),
-        None => Id::Timelock.unmet(
+        None => Id::Timelock.warning(
             "a policy that allows more takes effect at once",
             format!("set `delay` in the owners file, such as 24h: see {SIGNED_POLICIES}"),
         ),

@@ -30,6 +30,13 @@ impl Record {
             .max_by_key(|it| it.0)
     }
 
+    /// Whether this owner has signed the policy, and no later one for the same group.
+    pub fn ends_with(&self, policy: &SignedPolicy) -> bool {
+        let text = self.open().and_then(io::read_to_string).unwrap_or_default();
+        text.contains(&policy.hash().to_string())
+            && self.newest_apart_from(policy).is_none_or(|(serial, _)| serial < policy.binding().serial)
+    }
+
     /// The key may be on read-only media. Without a record, the owner merely sees each policy in full.
     pub fn add(&self, policy: &SignedPolicy) {
         let (binding, hash) = (policy.binding(), policy.hash());

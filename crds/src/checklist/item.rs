@@ -1,9 +1,8 @@
 //! One line of the checklist, and its result.
 
-use std::fmt;
-
-use clap::ValueEnum;
-use serde::Serialize;
+use schemars::{Schema, SchemaGenerator, json_schema};
+use serde::{Deserialize, Serialize};
+use strum::{Display, EnumString, IntoStaticStr, VariantArray};
 
 #[derive(Debug, Serialize)]
 pub struct Item {
@@ -14,9 +13,11 @@ pub struct Item {
     pub fix: Option<String>,
 }
 
-/// Scripts pass these names to `--accept`, so they must not change.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, ValueEnum)]
+/// Scripts and manifests accept items by these names, so they must not change.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Display, EnumString, IntoStaticStr, VariantArray)]
 #[serde(rename_all = "kebab-case")]
+#[strum(serialize_all = "kebab-case")]
 pub enum Id {
     GroupSize,
     Depths,
@@ -34,11 +35,13 @@ pub enum Id {
     NetworkPolicy,
     Consolidation,
     RefillJob,
-    Health,
-    PinnedKeys,
+    Backups,
     PlainKeys,
     Image,
-    Backups,
+    // `RISKS` are the items before this one.
+    Health,
+    Secrets,
+    PinnedKeys,
     KeyBackup,
     BackupPort,
     NodeRestarts,
@@ -46,19 +49,25 @@ pub enum Id {
     NodeRequests,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Display)]
 #[serde(rename_all = "lowercase")]
+#[strum(serialize_all = "lowercase")]
 pub enum ItemStatus {
     Met,
     Unmet,
     Unknown,
     /// It is not met, but causes no failure.
     Warning,
-    /// It is not met, and `--accept` names it.
+    /// It is not met, and the user has accepted its risk.
     Accepted,
 }
 
 impl Id {
+    pub const ALL: &[Self] = Self::VARIANTS;
+    /// The items that `spec.acceptedRisks` may name. An editor of the SignerGroup must not be able to hide the others,
+    /// which report an incident.
+    pub const RISKS: &[Self] = Self::VARIANTS.split_at(Self::Health as usize).0;
+
     pub fn met(self, message: impl Into<String>) -> Item {
         Item { id: self, status: ItemStatus::Met, message: message.into(), fix: None }
     }
@@ -76,14 +85,6 @@ impl Id {
     }
 }
 
-impl fmt::Display for Id {
-    fn fmt(&self, out: &mut fmt::Formatter) -> fmt::Result {
-        self.serialize(out)
-    }
-}
-
-impl fmt::Display for ItemStatus {
-    fn fmt(&self, out: &mut fmt::Formatter) -> fmt::Result {
-        self.serialize(out)
-    }
+pub(crate) fn schema_of_risks(_: &mut SchemaGenerator) -> Schema {
+    json_schema!({"type": "array", "items": {"type": "string", "enum": Id::RISKS}, "x-kubernetes-list-type": "set"})
 }

@@ -1,0 +1,38 @@
+//! Lists the backup's tokens for confirmation, because a token that was revoked after the backup is still among them.
+
+use anyhow::{Context, Result};
+use igra_api::AcceptedToken;
+use igra_config::text::visible;
+use igra_crds::role::Role;
+use kube::ResourceExt;
+
+use super::plan::Plan;
+use crate::{
+    cluster::Cluster,
+    terminal::{confirm, time},
+};
+
+/// `None` if the Secret with the tokens exists, or the group needs none. Companions get new tokens, as theirs are lost.
+pub async fn to_restore(
+    cluster: &Cluster,
+    Plan { group, saved, .. }: &Plan,
+    wants_none: bool,
+    yes: bool,
+) -> Result<Option<Vec<AcceptedToken>>> {
+    let secret = group.spec.api.tokens_secret_ref.as_ref().map(|secret| secret.name.clone());
+    if cluster.missing_secrets(secret).await?.is_empty() {
+        return Ok(None);
+    }
+    let mut tokens = saved.about.tokens.clone();
+    tokens.retain(|token| !wants_none && Role::of_object(&group.name_any(), &token.name).is_none());
+    if !tokens.is_empty() {
+        eprintln!("These API tokens were valid at {}:", time(saved.about.time));
+        for AcceptedToken { name, member, roles, .. } in &tokens {
+            let at = member.as_ref().map(|member| format!(" at {member}")).unwrap_or_default();
+            eprintln!("  {}", visible(&format!("{name:<20} {}{at}", roles.join(", "))));
+        }
+        eprintln!("To remove one again, run `igra access revoke NAME` while the members are still halted.");
+        confirm::ask("Restore these tokens?", yes).context("to restore none, add --without-tokens")?;
+    }
+    Ok(Some(tokens))
+}
