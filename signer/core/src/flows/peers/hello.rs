@@ -39,6 +39,11 @@ impl<R: Rules> Coordinator<R> {
         self.readiness
             .active_tags_mut()
             .ask(from, hello.tag.map(Tag::from_bytes).filter(|tag| number_of(tag).is_none()));
+        let known_tag = self.peers.known.get(&from).and_then(|peer| peer.hello.as_ref()?.tag);
+        // A member that has lost its database may take another payment under the same id.
+        if hello.tag.is_some() && hello.tag != known_tag {
+            self.events.forget_payments_of(from);
+        }
         self.peers.note_hello(from, hello, &mut self.out);
         self.weigh_statements_of(from);
         self.refresh_tags();

@@ -77,6 +77,13 @@ impl Events {
         self.change(event, |session| session.peer_payments.insert(member, held));
     }
 
+    /// Forgets which payment a member has under each contradicted id, so that it is asked again.
+    pub(crate) fn forget_payments_of(&mut self, member: MemberIndex) {
+        for event in self.contradicted.clone() {
+            self.change(&event, |session| session.peer_payments.remove(&member));
+        }
+    }
+
     pub(crate) fn set_deadline(&mut self, event: &EventKey, deadline: Option<UnixSeconds>, out: &mut Out) {
         self.change(event, |session| {
             session.deadline = deadline;
