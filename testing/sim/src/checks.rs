@@ -23,6 +23,8 @@ pub(crate) type Approvals = BTreeMap<ProposalId, Vec<EventKey>>;
 pub(crate) struct Checks {
     pub violation: Option<String>,
     pub crashes: u64,
+    /// When `internalFees` last kept an honest member from approving a sweep.
+    pub out_of_fees_at: Option<u64>,
     pub reorganisations: u64,
     /// Every proposal that a member sent to others or was asked to sign.
     pub bodies: BTreeMap<ProposalId, Proposal>,

@@ -9,6 +9,7 @@ use igra_tx::EventKey;
 use rand::seq::SliceRandom;
 
 use crate::{
+    fault::Fault,
     feed::Origin,
     keys::{DEPTHS, name},
     miners::BLOCK_MS,
@@ -27,6 +28,8 @@ const SUCCESSORS_LIMIT_MS: u64 = 2 * FAULT_FREE_LIMIT_MS;
 const AFTER_DEADLINE_SECONDS: u64 = 120;
 // How long a group is watched that has too few reliable members to get anywhere.
 const HELPLESS_MS: u64 = 20_000;
+// Each member proposes at least once in this time, even with the longest views.
+const TWO_ROUNDS_MS: u64 = 80_000;
 const MAINNET_BLOCKS_PER_SECOND: u64 = 10;
 
 impl<R: Rules> World<R> {
@@ -109,7 +112,9 @@ impl<R: Rules> World<R> {
             open.iter().for_each(|(member, view)| self.give_up_untraced_coins(*member, view));
             open.iter().for_each(|(_, view)| self.cancel_if_stranded(&sound, view));
         }
-        if fault_free > VOLUME_LIMIT_MS && self.waits_for_volume(&open) {
+        if fault_free > VOLUME_LIMIT_MS && self.waits_for_volume(&open)
+            || fault_free > FAULT_FREE_LIMIT_MS && self.waits_for_internal_fees()
+        {
             return true;
         }
         if fault_free > FAULT_FREE_LIMIT_MS
@@ -151,6 +156,13 @@ impl<R: Rules> World<R> {
         let deadlines = views.filter_map(|view| view.deadline).map(|deadline| deadline.0);
         let last = deadlines.filter(|deadline| *deadline < START_UTC + NO_DEADLINE / 2).max();
         last.is_some_and(|last| now < last + AFTER_DEADLINE_SECONDS)
+    }
+
+    /// Whether a liar's sweeps have used up `internalFees`. A quarantine then lasts until an administrator raises them.
+    fn waits_for_internal_fees(&self) -> bool {
+        let asks_for_sweeps =
+            self.scenario.faulty.values().any(|habits| habits.contains(&Fault::TagAfterTag));
+        asks_for_sweeps && self.checks.out_of_fees_at.is_some_and(|at| at + TWO_ROUNDS_MS > self.time)
     }
 
     /// Whether a limit may still count a payment that a clock dated far ahead. It does so for two windows at the block

@@ -108,6 +108,9 @@ impl<R: Rules> World<R> {
                     self.checks.promised.moves(member, Some(*proposal))
                 }
                 Note::Approved { kind, .. } => self.checks.pays_no_more(&self.chain, member, *kind),
+                Note::Refused { detail, .. } if detail == "internal.fees" && !self.liars.has(member) => {
+                    self.checks.out_of_fees_at = Some(self.time);
+                }
                 Note::QuarantineLeft => self.leaves_quarantine(member),
                 Note::Quarantined { .. } => self.checks.had_quarantine = true,
                 Note::TagDrawn { tag } => self.checks.own.announced(Some(*tag.as_bytes())),

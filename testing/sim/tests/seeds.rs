@@ -65,6 +65,16 @@ fn a_cancel_ends_an_expired_request_that_only_one_member_has_and_a_liar_has_appr
 }
 
 #[test]
+fn a_restored_member_is_asked_again_which_payment_it_has_under_a_contradicted_id() {
+    assert_eq!(run(665_239_608_824, OmittedRule::None, false).violation, None);
+}
+
+#[test]
+fn a_liar_that_uses_up_the_internal_fees_only_prolongs_a_quarantine() {
+    assert_eq!(run(665_239_607_230, OmittedRule::None, false).violation, None);
+}
+
+#[test]
 fn a_member_that_cannot_trace_a_vanished_deposit_goes_on_by_its_administrators_word() {
     let upheavals = Upheavals::default();
     let mut scenario = Scenario { events: 3, volume: 0, survivors: 3, upheavals, ..Scenario::of(4750) };
