@@ -105,21 +105,24 @@ async fn rescue_two_members(stage: &Stage) -> Result<String> {
     delete_pvc(&shell, "alpha").await?;
     delete_pvc(&shell, "beta").await?;
 
-    // The command prints this once the other three have swept, and alpha has left its quarantine.
-    shell.kill_at(&rescue, "able to pay without beta").await?;
-    shell.refused(&impatient, "alpha signs nothing until you run `igra policy confirm`").await?;
+    // While gamma is halted, too few members can confirm alpha's policy and sweep for it.
+    let gamma = "kubectl exec -n safe safe-gamma-0 -- igra-signer halt";
+    shell.kill_at(&rescue, "alpha is restored").await?;
+    shell.run(&format!("{gamma} --reason test")).await?;
+    shell.refused(&impatient, "alpha").await?;
     ensure!(shell.run(beta).await? == before, "beta was taken away while alpha could not sign");
 
-    shell.run("igra policy confirm safe-policy.yaml --group safe --yes").await?;
+    shell.run(&format!("{gamma} clear --reason test")).await?;
+    shell.run("kubectl wait pod safe-gamma-0 -n safe --for=condition=Ready --timeout 1m").await?;
     let told = shell.run(&format!("{rescue} 2>&1")).await?;
     ensure!(told.contains("beta is restored") && !told.contains("alpha is restored"), "{told}");
 
-    // Now beta waits for the confirmation, so one halt leaves too few members.
-    shell.run("kubectl exec -n safe safe-gamma-0 -- igra-signer halt --reason test").await?;
+    // Now beta is in quarantine, so one halt leaves too few members.
+    shell.run(&format!("{gamma} --reason test")).await?;
     shell.run("kubectl wait pod safe-gamma-0 -n safe --for=condition=Ready=false --timeout 1m").await?;
     shell.refused(&impatient, "the quorum is 3, and 2 can sign, but not beta, gamma").await?;
     stage.kubectl.remove_group(shell.group, shell.group).await?;
-    Ok("beta stayed until alpha's policy was confirmed; the command failed without a quorum".to_owned())
+    Ok("beta stayed until alpha could sign; the command failed without a quorum".to_owned())
 }
 
 /// The group gets a UTXO, because only a sweep ends a quarantine.
