@@ -71,6 +71,9 @@ async fn create(ground: &Ground) -> Result<Value> {
     let (mut group, mut policy) = (ground.group()?, sample("policy.yaml")?);
     (group["spec"]["network"], group["spec"]["depths"]) = (json!("mainnet"), Value::Null);
     policy["spec"]["destinations"] = json!({"anyone": true});
+    let key = crate::samples::group("anna")?["spec"]["members"][0]["publicKey"].take();
+    policy["spec"]["approvers"] = json!([{"name": "anna", "scheme": "schnorr", "publicKey": key}]);
+    policy["spec"]["sources"] = json!([{"name": "desk", "api": {"approvers": ["anna"], "approvals": 1}}]);
     ground.create_policy(&policy).await?;
     ground.create(&group).await?;
     Ok(group)
