@@ -4637,6 +4637,32 @@ spec:
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
+  name: delete-chains.igra-operator.igra-system
+  labels:
+    app.kubernetes.io/instance: igra
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
+  annotations: {helm.sh/resource-policy: keep}
+spec:
+  matchConstraints:
+    objectSelector:
+      matchLabels: {igra.dev/kaspa-chain: "true"}
+    resourceRules:
+    - {apiGroups: [""], apiVersions: [v1], resources: [namespaces], operations: [DELETE]}
+  validations:
+  - expression: oldObject.metadata.?annotations[?'igra.dev/confirm-delete'].orValue('') == oldObject.metadata.name
+    reason: Forbidden
+    messageExpression: >-
+      ('deleting this namespace would destroy the chains of Kaspa nodes. Their group cannot pay until new nodes have synced. ' +
+      'To confirm, first run: kubectl annotate namespace %s --field-manager=igra --overwrite igra.dev/confirm-delete=%s')
+      .format([oldObject.metadata.name, oldObject.metadata.name])
+---
+# Source: igra-operator/templates/admission-deletion.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
   name: delete-keys.igra-operator.igra-system
   labels:
     app.kubernetes.io/instance: igra
@@ -4984,6 +5010,22 @@ spec:
   policyName: delete-volumes.igra-operator.igra-system
   validationActions: [Deny]
   paramRef: {selector: {matchLabels: {app.kubernetes.io/managed-by: igra-operator}}, parameterNotFoundAction: Allow}
+---
+# Source: igra-operator/templates/admission-deletion.yaml
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: delete-chains.igra-operator.igra-system
+  labels:
+    app.kubernetes.io/instance: igra
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: igra-operator
+    app.kubernetes.io/version: 0.5.0
+    helm.sh/chart: igra-operator-0.5.0
+  annotations: {helm.sh/resource-policy: keep}
+spec:
+  policyName: delete-chains.igra-operator.igra-system
+  validationActions: [Deny]
 ---
 # Source: igra-operator/templates/admission-deletion.yaml
 apiVersion: admissionregistration.k8s.io/v1

@@ -58,6 +58,21 @@ spec:
       'To confirm, first run: kubectl annotate namespace %s --field-manager=igra --overwrite igra.dev/confirm-delete=%s')
       .format([oldObject.metadata.name, oldObject.metadata.name])
 
+{{- include "igra-operator.admission" (dict "root" . "name" "delete-chains" "keep" $keep) }}
+spec:
+  matchConstraints:
+    objectSelector:
+      matchLabels: {igra.dev/kaspa-chain: "true"}
+    resourceRules:
+    - {apiGroups: [""], apiVersions: [v1], resources: [namespaces], operations: [DELETE]}
+  validations:
+  - expression: oldObject.{{ $confirmation }} == oldObject.metadata.name
+    reason: Forbidden
+    messageExpression: >-
+      ('deleting this namespace would destroy the chains of Kaspa nodes. Their group cannot pay until new nodes have synced. ' +
+      'To confirm, first run: kubectl annotate namespace %s --field-manager=igra --overwrite igra.dev/confirm-delete=%s')
+      .format([oldObject.metadata.name, oldObject.metadata.name])
+
 {{- include "igra-operator.admission" (dict "root" . "name" "delete-keys" "keep" $keep) }}
 spec:
   matchConstraints:

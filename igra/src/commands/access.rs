@@ -4,6 +4,7 @@ mod application;
 mod companion;
 mod grant;
 mod request;
+mod revoke;
 
 use anyhow::{Context, Result, ensure};
 use clap::{Args, Subcommand, ValueEnum};
@@ -28,7 +29,7 @@ pub const EXAMPLES: &str = "Examples:
   igra access create shop --role submit,read --config config.yaml --out shop.json
   igra access companion backup --env-file s3.env
   igra access list
-  igra access revoke bo
+  igra access revoke bo --policy policy.yaml
 
 The group stores only the hashes of tokens, in a Secret. Signers pick up a change within about a minute.
 
@@ -83,10 +84,7 @@ enum Action {
     },
     /// Revoke the tokens named NAME, and also NAME-halt, NAME-page and NAME-backup if they can do only that.
     #[command(alias = "remove")]
-    Revoke {
-        /// The name of the person or application, as `list` shows it
-        name: String,
-    },
+    Revoke(revoke::Revoke),
 }
 
 /// An administrator's tokens come by a card, because each member needs its own.
@@ -127,13 +125,6 @@ impl Action {
             let roles = Vec::from_iter(role.iter().copied().map(Role::from));
             return application.write_from_config(file, (&checked(name.clone())?, &roles));
         }
-        let (tokens, progress) = (
-            async || {
-                let (cluster, group) = reach.find().await?;
-                Tokens::read(&cluster, &group).await
-            },
-            Progress::new(),
-        );
         match self {
             Self::Request(request) => request.run(reach).await?,
             Self::Grant(grant) => grant.run(reach).await?,
@@ -155,24 +146,13 @@ impl Action {
                 tokens.file.add(&token_entry(&name, TokenHash::of(token.as_bytes()), &roles))?;
                 tokens.write().await?;
                 std::println!("{}", *token);
-                progress.done(format!("created a token for {name}; {DELAY}"));
+                Progress::new().done(format!("created a token for {name}; {DELAY}"));
             }
-            Self::List { output } => list(&tokens().await?.file.entries()?, output),
-            Self::Revoke { name } => {
-                let mut tokens = tokens().await?;
-                let removed = tokens.file.remove(&name)?;
-                if removed.is_empty() {
-                    // A second run is no failure, but a name in another spelling must not look like one.
-                    let name = checked(name)?;
-                    progress.warn(format!("{name} has no token: `igra access list` shows all names"));
-                    return Ok(());
-                }
-                tokens.write().await?;
-                let names = removed.join(", ");
-                progress.done(format!(
-                    "removed the tokens {names}; {DELAY}. This does not remove an approver from the policy"
-                ));
+            Self::List { output } => {
+                let (cluster, group) = reach.find().await?;
+                list(&Tokens::read(&cluster, &group).await?.file.entries()?, output);
             }
+            Self::Revoke(revoke) => revoke.run(reach).await?,
         }
         Ok(())
     }

@@ -4,7 +4,7 @@ use std::{collections::BTreeSet, path::Path};
 
 use anyhow::{Context, Result, bail};
 use igra_api::AcceptedToken;
-use igra_config::{Role, TokenEntry, TokenHash, TokensFile};
+use igra_config::{Role, TokenEntry, TokenHash, TokensFile, text::visible};
 use igra_crds::{SignerGroup, TOKENS_FILE};
 use k8s_openapi::{ByteString, api::core::v1::Secret};
 use kube::{Api, ResourceExt, api::PostParams};
@@ -17,6 +17,7 @@ use crate::{
         access_request::{AccessRequest, halt_name, token_entry},
         credentials::Credentials,
     },
+    terminal::Progress,
 };
 
 /// The Secret as it was read, and its file with the changes since.
@@ -64,6 +65,13 @@ impl Tokens {
             file.tokens.push(serde_yaml::to_value(other)?);
             if file.entries().is_err() {
                 file.tokens.pop();
+                if !own.iter().any(|entry| entry.hash.to_string() == other.hash) {
+                    let name = visible(&other.name);
+                    Progress::new().warn(format!(
+                        "the token {name} is not restored, because it is invalid or one of yours has its name: grant \
+                         that access again"
+                    ));
+                }
             }
         }
         let text = serde_yaml::to_string(&file)?;

@@ -1,4 +1,4 @@
-//! Adds a recipient or an approver to a policy's file, and keeps the file's comments. A sole owner also signs it.
+//! Changes the recipients or the approvers in a policy's file, and keeps the file's comments. A sole owner also signs it.
 
 use std::path::{Path, PathBuf};
 
@@ -14,7 +14,7 @@ use super::{
 };
 use crate::terminal::{Progress, shell_word};
 
-/// A policy's file, with additions that are not saved yet.
+/// A policy's file, with changes that are not saved yet.
 pub struct Change {
     file: PathBuf,
     content: Vec<u8>,
@@ -28,7 +28,7 @@ pub struct Change {
 /// A change whose result is a valid policy.
 pub struct CheckedChange {
     change: Change,
-    /// `None` if the file has all additions already.
+    /// `None` if the file has all changes already.
     text: Option<String>,
     /// The new policy in that text, if this person has signed it.
     signed: Option<(SoleOwner, SignedPolicy)>,
@@ -107,6 +107,11 @@ impl Change {
         add(&mut self.spec()[list], approver.into());
     }
 
+    /// Removes the key, and the name from every list of approvers.
+    pub fn remove_approver(&mut self, name: &str) {
+        remove_approver(self.spec(), name);
+    }
+
     pub fn check(self) -> Result<CheckedChange> {
         if self.after == self.before {
             return Ok(CheckedChange { change: self, text: None, signed: None });
@@ -134,7 +139,7 @@ impl Change {
         Ok(CheckedChange { change: self, text: Some(text), signed })
     }
 
-    /// Signs only if this command's additions are all that differs from the person's last signed policy.
+    /// Signs only if this command's changes are all that differs from the person's last signed policy.
     fn sign(&self, changed: Document) -> Result<Option<(SoleOwner, SignedPolicy)>> {
         let last = self.signed.as_ref().filter(|it| it.rules(&self.file).is_ok_and(|it| it == self.rules));
         let (Some(last), Document::Resource { rules, .. }) = (last, changed) else { return Ok(None) };
@@ -207,5 +212,66 @@ fn add(list: &mut Value, item: Value) {
         Some(items) if items.contains(&item) => {}
         Some(items) => items.push(item),
         None => *list = Value::Sequence(vec![item]),
+    }
+}
+
+fn remove_approver(rules: &mut Value, name: &str) {
+    for (field, value) in rules.as_mapping_mut().into_iter().flatten() {
+        match (field.as_str(), value) {
+            (Some("approvers" | "guardians" | "administrators"), Value::Sequence(list)) => {
+                list.retain(|entry| entry.get("name").unwrap_or(entry) != name);
+            }
+            (_, Value::Sequence(list)) => list.iter_mut().for_each(|entry| remove_approver(entry, name)),
+            (_, value) => remove_approver(value, name),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const POLICY: &str = "\
+amount: {maxSompi: 100000000000}
+destinations: {anyone: true}
+approvers:
+# the founder
+- {name: anna, scheme: schnorr, publicKey: 79be667ef9dcbbac55a06295ce870b07029bfcdb2dce28d959f2815b16f81798}
+- {name: bo, scheme: schnorr, publicKey: c6047f9441ed7d6d3045406e95c07cd85c778e4b8cef3ca7abac09b95c709ee5}
+sources:
+- name: bo # not a person
+  api:
+    approvers: [anna, bo]
+    approvals: 1
+restrictions:
+  above:
+  - {amount: '50', approvals: 1, approvers: [bo, anna]}
+  guardians:
+  - bo
+  administrators: [anna, bo]
+";
+
+    fn without(name: &str, policy: &str) -> Result<Option<String>> {
+        let file = tempfile::NamedTempFile::new().unwrap();
+        std::fs::write(&file, policy).unwrap();
+        let mut change = Change::of(file.path()).unwrap();
+        change.remove_approver(name);
+        change.check().map(|checked| checked.text)
+    }
+
+    #[test]
+    fn a_removed_approver_keeps_no_role() {
+        let text = without("bo", POLICY).unwrap().unwrap();
+
+        assert_eq!(text.matches("bo").count(), "name: bo, above".matches("bo").count(), "{text}");
+        assert!(text.contains("# the founder") && text.contains("name: bo # not a person"), "{text}");
+        assert_eq!(without("bo", &text).unwrap(), None);
+    }
+
+    #[test]
+    fn an_approver_stays_if_a_source_needs_every_signature() {
+        let error = without("bo", &POLICY.replace("    approvals: 1", "    approvals: 2")).unwrap_err();
+
+        assert!(format!("{error:#}").contains("the changed policy would be invalid"), "{error:#}");
     }
 }

@@ -105,6 +105,11 @@ impl FieldChange {
                     depth,
                 ));
             }
+            if let Some(item) = self.removed().and_then(|at| item(&undashed, body.clone(), at)) {
+                let comments =
+                    String::from_iter(undashed[item.clone()].iter().filter(|it| !has_content(it)).cloned());
+                proposals.push(splice(&lines, item, &comments, 0));
+            }
             proposals.push(splice(&lines, body, written.split_once('\n')?.1, depth));
         }
         proposals.push(splice(&lines, whole, &written, depth));
@@ -125,6 +130,12 @@ impl FieldChange {
         text.match_indices(&old)
             .map(|(at, _)| [&text[..at], &new, &text[at + old.len()..]].concat())
             .find(is_right)
+    }
+
+    /// The position of the first item that a shortened list has lost.
+    fn removed(&self) -> Option<usize> {
+        let new = self.new.as_ref()?.as_sequence()?;
+        self.old.as_ref()?.as_sequence()?.iter().position(|item| !new.contains(item))
     }
 
     /// The new items of a list that only grows.

@@ -5,7 +5,9 @@ apiVersion: v1
 kind: Namespace
 metadata:
   name: treasury-kaspa
-  labels: {pod-security.kubernetes.io/enforce: restricted}
+  labels:
+    pod-security.kubernetes.io/enforce: restricted
+    igra.dev/kaspa-chain: "true"
   # Deleting the namespace deletes the chain.
   annotations:
     kustomize.toolkit.fluxcd.io/prune: disabled

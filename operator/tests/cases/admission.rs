@@ -109,6 +109,10 @@ async fn deletions(stage: &Stage) -> Result<()> {
     refused("kubectl annotate crd", async || definitions.delete("signergroups.igra.dev", &trial).await)
         .await?;
 
+    let nodes = json!({"metadata": {"name": "guarded-kaspa", "labels": {"igra.dev/kaspa-chain": "true"}}});
+    namespaces.create(&PostParams::default(), &serde_json::from_value(nodes)?).await?;
+    refused("the chains of Kaspa nodes", async || namespaces.delete("guarded-kaspa", &trial).await).await?;
+
     let keys = json!({"metadata": {"name": "treasury-alpha", "annotations": {"igra.dev/public-key": "11"}}});
     ground.api::<Secret>().create(&PostParams::default(), &serde_json::from_value(keys)?).await?;
     refused("kubectl annotate secret", async || {

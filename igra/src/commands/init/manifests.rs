@@ -150,7 +150,8 @@ impl Manifests<'_> {
         let is_wanted = |line: &&str| {
             !(has_assigned_users && line.contains("NODE_USER")
                 || class.is_none() && line.contains("NODE_CLASS")
-                || pull_secrets.is_none() && line.contains("NODE_SECRETS"))
+                || pull_secrets.is_none() && line.contains("NODE_SECRETS")
+                || self.network() != Network::Mainnet && line.contains("igra.dev/kaspa-chain"))
         };
         let template = format!(
             "# {title}\n{}{container}{}",

@@ -56,9 +56,11 @@ async fn mainnet_is_refused_or_safe(shell: &Shell<'_>) -> Result<()> {
     shell
         .run(
             "kubectl apply -f real/namespace.yaml -f real/policy.yaml -f real/group.yaml
+             kubectl apply -f real/kaspad.yaml -l igra.dev/kaspa-chain
              kubectl wait signergroup real -n real --for=condition=Valid --timeout 1m",
         )
         .await?;
+    shell.refused("kubectl delete -k real --dry-run=server", "the chains of Kaspa nodes").await?;
     shell.stage.kubectl.remove_group("real", "real").await
 }
 
@@ -171,5 +173,14 @@ async fn everybody_is_back_after_a_lost_namespace(shell: &Shell<'_>, payee: &str
     shell.has_coins(payee, 2).await?;
     shell.run("kubectl annotate pods --all -n novice tokens=new").await?;
     prints(shell, &format!("{CHECK} > report && echo passed; cat report"), &["passed"]).await?;
-    shell.run("IGRA_HOME=bo igra halt novice --reason drill").await.map(drop)
+    shell.run("IGRA_HOME=bo igra halt novice --reason drill").await?;
+
+    let revoke = format!("{AS_USER}; igra access revoke bo --group novice --policy git/policy.yaml");
+    shell
+        .run(&format!("{revoke}; {revoke}; kubectl apply -k git; {DELIVER}; ! grep -w bo git/policy.yaml"))
+        .await?;
+    shell
+        .run("igra access list --group novice | grep -w shop; ! igra access list --group novice | grep -w bo")
+        .await
+        .map(drop)
 }

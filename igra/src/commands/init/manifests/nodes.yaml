@@ -4,7 +4,9 @@ apiVersion: v1
 kind: Namespace
 metadata:
   name: NODE_NAMESPACE
-  labels: {pod-security.kubernetes.io/enforce: restricted}
+  labels:
+    pod-security.kubernetes.io/enforce: restricted
+    igra.dev/kaspa-chain: "true"
   # Deleting the namespace deletes the chain.
   annotations:
     kustomize.toolkit.fluxcd.io/prune: disabled
