@@ -32,6 +32,7 @@ pub(crate) const SOURCE_NAMES: &[u8] = b"source_names";
 pub(crate) const KEY_DATE: &[u8] = b"beginning";
 pub(crate) const SETTLED: &[u8] = b"settled";
 pub(crate) const OWNED: &[u8] = b"owned";
+pub(crate) const OWN_DATABASE: &[u8] = b"own_database";
 pub(crate) const BASELINE: &[u8] = b"baseline";
 pub(crate) const RULING: u8 = b'r';
 pub(crate) const GUARDIAN: u8 = b'g';

@@ -27,7 +27,8 @@ impl Records {
     /// # Errors
     /// A row is damaged, or a newer version wrote it.
     pub fn load(journal: Arc<dyn Journal>) -> Result<Self, RecordError> {
-        let mut records = Self::default();
+        let is_empty = Family::ALL.iter().all(|family| journal.last_key(*family).is_none());
+        let mut records = Self { is_empty, ..Self::default() };
         for family in WHOLE {
             each_row(&*journal, family, &[], |key, value| records.take(family, key, value))?;
         }

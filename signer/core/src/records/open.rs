@@ -37,6 +37,10 @@ pub struct Records {
     pub(crate) quarantine: Option<Quarantine>,
     pub(crate) prohibitions: Prohibitions,
     pub(crate) signed_policy: Option<SignedPolicyRecord>,
+    /// A hash of the member's stamp, if this member has created the database, or has had its policy confirmed in it.
+    pub(crate) own_database: Option<igra_group::Digest>,
+    /// The database has no row at all.
+    pub(crate) is_empty: bool,
     pub(crate) baseline: Option<PreviousPolicy>,
     pub(crate) rulings: Vec<Ruling>,
     /// The names of guardians, by the `ruling_hash` of their vetoes and freezes.

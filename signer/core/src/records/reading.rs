@@ -138,6 +138,7 @@ impl Records {
             Family::Meta if key == KEY_DATE => self.key_date = row.read()?,
             Family::Meta if key == SETTLED => self.settled_below = row.read()?,
             Family::Meta if key == OWNED => self.signed_policy = Some(row.read()?),
+            Family::Meta if key == OWN_DATABASE => self.own_database = Some(row.read()?),
             Family::Meta if key == BASELINE => self.baseline = Some(row.read()?),
             Family::Meta if key == UNCHECKED_DATES => self.unchecked_dates = Some(row.read()?),
             Family::Meta if key.len() == 33 && key[0] == RULING => {

@@ -27,6 +27,8 @@ impl Records {
             quarantine,
             prohibitions,
             signed_policy,
+            own_database,
+            is_empty: _,
             baseline,
             rulings,
             guardians,
@@ -78,6 +80,7 @@ impl Records {
         rows.extend(quarantine.iter().map(Row::quarantine));
         rows.extend((*prohibitions != Default::default()).then(|| Row::prohibitions(*prohibitions)));
         rows.extend(signed_policy.iter().map(Row::signed_policy));
+        rows.extend(own_database.iter().map(Row::own_database));
         rows.extend(baseline.iter().map(Row::baseline));
         rows.extend(rulings.iter().map(Row::ruling));
         rows.extend(guardians.iter().map(|(stop, name)| Row::guardian(stop, name)));

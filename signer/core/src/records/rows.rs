@@ -1,7 +1,7 @@
 //! Builds the rows that the core writes. A `promise` row is synced before the effects of its step; a `fact` is not.
 
 use borsh::BorshSerialize;
-use igra_group::MemberIndex;
+use igra_group::{Digest, MemberIndex};
 use igra_tx::{EventKey, Outpoint, Partial, Proposal, ProposalId, Script, TransactionId};
 
 use super::{
@@ -47,6 +47,7 @@ rows! {
     prohibitions(state: Prohibitions) = promise(Meta, PROHIBITIONS, &state);
     prohibitions_kept() = promised_deletion(Meta, PROHIBITIONS);
     signed_policy(signed_policy: &SignedPolicyRecord) = promise(Meta, OWNED, signed_policy);
+    own_database(proof: &Digest) = promise(Meta, OWN_DATABASE, proof);
     baseline(baseline: &PreviousPolicy) = promise(Meta, BASELINE, baseline);
     forget_baseline() = promised_deletion(Meta, BASELINE);
     ruling(ruling: &Ruling) = promise(Meta, ruling_key(ruling), ruling);

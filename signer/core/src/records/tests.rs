@@ -104,6 +104,16 @@ fn the_frozen_rows_of_stops_marks_and_copies_keep_their_meaning() {
 }
 
 #[test]
+fn the_frozen_row_of_a_members_own_database_keeps_its_meaning() {
+    let frozen = include_str!("../../../../releases/formats/0.5/records-12-own-database-row.txt");
+    let (key, value) = frozen.trim_end().strip_prefix("meta ").unwrap().split_once(' ').unwrap();
+
+    let records = Records::read([(Family::Meta, hex::decode(key).unwrap(), hex::decode(value).unwrap())]);
+
+    assert_eq!(records.unwrap().own_database, Some(igra_group::Digest([7; 32])));
+}
+
+#[test]
 fn a_record_of_a_newer_version_is_refused_and_says_which() {
     let (family, key, mut value) = stored(Row::epoch(7));
     value[0] = VERSION + 1;

@@ -2,7 +2,7 @@
 //! change.
 
 use borsh::BorshDeserialize;
-use igra_group::GroupId;
+use igra_group::{Digest, GroupId};
 use igra_tx::{Outpoint, Partial, Proposal, ProposalId, Script, TransactionId};
 
 use super::{
@@ -35,7 +35,7 @@ macro_rules! unchanged {
 }
 
 unchanged! {
-    u64, bool, Halt, HaltStops, MarkRecord, Vec<Stop>, Quarantine, FirstStart, Vec<Intervention>, Vec<Equivocation>, TransactionId,
+    u64, bool, Digest, Halt, HaltStops, MarkRecord, Vec<Stop>, Quarantine, FirstStart, Vec<Intervention>, Vec<Equivocation>, TransactionId,
     (UnixSeconds, UnixSeconds),
     ProposalId, Partial, Proposal, Outpoint, GapHold, LostHistory, SourceNames, KeyDate, ApprovalRecord,
     CertificateRecord, OutboxRecord, Statement, ParentRecord, VolumeEntry, Objection, Script, RefusedEvent,

@@ -70,6 +70,26 @@ fn a_transport_key_without_the_members_wallet_key_endorses_nothing() {
 }
 
 #[test]
+fn peers_confirm_the_policy_after_a_restart_only_in_a_database_that_the_member_has_written() {
+    let forged = crate::Row::own_database(&Digest([9; 32]));
+    let key = (forged.family, forged.key);
+    let own = unconfirmed(3, 2).rows.get(&key).cloned();
+    for (proof, counts) in [(own, true), (forged.value, false), (None, false)] {
+        let mut signer = unconfirmed(3, 2);
+        signer.rows.remove(&key);
+        signer.rows.extend(proof.map(|proof| (key.clone(), proof)));
+        signer.restart();
+        signer.wallet(super::sweeping::coins(&signer));
+        deliver(&mut signer, 5, &policy());
+        signer.take(Input::Drawn([8; 32]));
+
+        [1, 2].into_iter().for_each(|peer| reports(&mut signer, peer, 5));
+
+        assert_eq!(is_confirmed(&signer), counts);
+    }
+}
+
+#[test]
 fn a_member_still_asks_after_its_quarantine_has_ended() {
     let mut signer = unconfirmed(3, 2);
     sweep(&mut signer);

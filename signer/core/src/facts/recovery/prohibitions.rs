@@ -77,7 +77,8 @@ impl<R: Rules> Facts<'_, R> {
         let readiness = self.readiness;
         let tag = readiness.quarantine.as_ref().map_or(readiness.last_tag, |quarantine| quarantine.tag)?;
         let policy = readiness.signed_policy.as_ref().filter(|policy| policy.confirmed.is_none())?;
-        (readiness.has_read_policy() && self.chain.synced && readiness.first_start != FirstStart::Undecided)
+        let knows_loss = self.chain.synced && readiness.first_start != FirstStart::Undecided;
+        (readiness.has_read_policy() && readiness.has_own_database() && knows_loss)
             .then_some((&policy.signature, tag))
     }
 

@@ -49,6 +49,9 @@ pub(crate) struct Readiness {
     pub endorsement: Option<igra_tx::Signature>,
     /// A value derived from this member's key. It is stored with a confirmed policy, so a forged database lacks it.
     stamp: Option<igra_group::Digest>,
+    /// Shows that nobody else has written the database, if it is the hash of `stamp`.
+    own_database: Option<igra_group::Digest>,
+    began_empty: bool,
     /// The alarms, commands and holds that `halt` consists of.
     pub halt_stops: HaltStops,
     /// The database is a copy whose original may still run, so this signer stays disconnected from its peers.
@@ -82,6 +85,8 @@ impl Readiness {
             past: records.past.unwrap_or_default(),
             confirmed_successor: records.successor.take(),
             signed_policy: records.signed_policy.take(),
+            own_database: records.own_database,
+            began_empty: records.is_empty,
             ..Self::default()
         };
         // The database is empty. The node will show whether this is the first start, or records were lost.

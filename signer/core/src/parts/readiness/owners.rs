@@ -3,14 +3,22 @@
 //! Anyone who can edit the group's resources can start a member on an empty or old database, and show it an old policy
 //! with valid signatures. So a member with a new database, with new owners, or in a new quarantine signs nothing until
 //! its administrator or its peers have confirmed the policy. The database could also be forged. So a confirmation counts
-//! only with a stamp, a value that the signer process derives from the member's key.
+//! only with a stamp, a value that the signer process derives from the member's key. Peers cannot tell a
+//! forged database either, so they confirm the policy only in one that began empty, or has had the stamp.
 
-use igra_group::{Digest, Period};
+use igra_group::{Digest, Period, tagged_hash};
 
 use super::Readiness;
 use crate::prelude::*;
 
+const OWN_DATABASE_TAG: &str = "igra.dev 2026 a member's own database v1";
+
 impl Readiness {
+    /// Whether this member has written all of its database.
+    pub(crate) fn has_own_database(&self) -> bool {
+        self.own_database.is_some() && self.own_database == self.proof_of_own_database()
+    }
+
     /// Whether this member has owners, and their policy is unconfirmed or unreadable.
     pub(crate) fn awaits_policy(&self) -> bool {
         self.signed_policy
@@ -48,6 +56,9 @@ impl Readiness {
         if self.signed_policy.as_ref().is_some_and(|signed_policy| signed_policy.confirmed != self.stamp) {
             self.unconfirm_policy(out);
         }
+        if self.began_empty || self.signed_policy.as_ref().is_some_and(|it| it.confirmed.is_some()) {
+            self.claim_database(out);
+        }
         Ok(())
     }
 
@@ -69,6 +80,7 @@ impl Readiness {
         if let Some(signed_policy) = &mut self.signed_policy {
             signed_policy.confirmed = self.stamp;
             out.write(Row::signed_policy(signed_policy));
+            self.claim_database(out);
         }
     }
 
@@ -80,5 +92,17 @@ impl Readiness {
             signed_policy.confirmed = None;
             out.write(Row::signed_policy(signed_policy));
         }
+    }
+
+    fn claim_database(&mut self, out: &mut Out) {
+        if !self.has_own_database() {
+            self.own_database = self.proof_of_own_database();
+            out.write_all(self.own_database.iter().map(Row::own_database));
+        }
+    }
+
+    /// The stamp itself would let a reader of an unconfirmed database forge a confirmation.
+    fn proof_of_own_database(&self) -> Option<Digest> {
+        self.stamp.map(|stamp| Digest(tagged_hash(OWN_DATABASE_TAG, &stamp.0)))
     }
 }
