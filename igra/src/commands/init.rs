@@ -220,6 +220,9 @@ impl Init {
         self.check_wrapping(&cluster, joined.as_deref().unwrap_or_default()).await?;
         let for_backup = Given::variables(Role::Backup, self.directory.bucket_env.as_deref())?;
         let directory = self.prepare_directory(&cluster).await?;
+        if let Some(directory) = directory.as_ref().filter(|_| joined.is_none()) {
+            directory.check_has_keys(self.members.iter().map(|member| places.backup(member)))?;
+        }
         if cluster.make_namespace().await? {
             progress.done(format!("namespace {}", cluster.namespace));
         }

@@ -84,7 +84,7 @@ pub struct Recover {
     /// Apply the policy's looser rules immediately, even if its timelock is still running
     #[arg(long)]
     end_delay: bool,
-    /// Restore none of the backup's API tokens, for example because they were stolen
+    /// Restore none of the backup's API tokens, and replace your own, for example because they were stolen
     #[arg(long)]
     without_tokens: bool,
     /// A JSON merge patch for the SignerGroup's spec, if this cluster needs different settings

@@ -134,7 +134,8 @@ impl BackupJob {
             );
         }
         let before = earlier.as_ref().map(|it| &it.about);
-        let tokens = tokens::accepted_by(&mut signers, before.map_or(&[], |it| &it.tokens)).await?;
+        let tokens =
+            tokens::accepted_by(&mut signers, members.len(), before.map_or(&[], |it| &it.tokens)).await?;
         if let Some(before) = before {
             let deliveries = signers.iter_mut().zip(&views);
             join_all(

@@ -92,6 +92,16 @@ impl Credentials {
             .try_for_each(|name| self.make_token(&name))
     }
 
+    /// Replaces every token that this person has.
+    pub fn renew_tokens(&self) -> Result<()> {
+        let files = fs::read_dir(&self.folder).into_iter().flatten().flatten().map(|entry| entry.path());
+        for file in Vec::from_iter(files.filter(|file| file.extension().is_some_and(|it| it == "token"))) {
+            fs::remove_file(&file).with_context(|| format!("could not replace {}", file.display()))?;
+            write_new(&file, &new_token())?;
+        }
+        Ok(())
+    }
+
     pub fn make_backup_token(&self) -> Result<Zeroizing<String>> {
         self.make_token(BACKUP_TOKEN)?;
         self.read(BACKUP_TOKEN, "")

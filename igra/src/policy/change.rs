@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, anyhow, bail, ensure};
 use igra_config::{Approver, Binding, PolicyFile, SignedPolicy, text};
+use igra_crds::{SignerGroup, convert::signed_policy};
 use igra_events::list;
 use igra_group::{GroupId, Network};
 use serde_yaml::Value;
@@ -12,7 +13,11 @@ use super::{
     Document, describe, edit, file,
     owner::{SoleOwner, serial_after},
 };
-use crate::terminal::{Progress, shell_word};
+use crate::{
+    cluster::Cluster,
+    payments::Wallet,
+    terminal::{Progress, shell_word},
+};
 
 /// A policy's file, with changes that are not saved yet.
 pub struct Change {
@@ -45,6 +50,25 @@ impl Change {
             }
         };
         Ok(Self { file: path.to_owned(), content, after: before.clone(), before, rules, is_resource, signed })
+    }
+
+    /// Also fails if the cluster has a later policy, which this change would undo.
+    pub async fn for_group(path: &Path, cluster: &Cluster, group: &SignerGroup) -> Result<Self> {
+        let change = Self::of(path)?;
+        change.check_group(Wallet::of(group)?.group)?;
+        let applied = cluster.policies().get(&group.spec.policy_ref.name).await.ok();
+        let applied = applied.and_then(|applied| signed_policy(&applied.spec)?.ok());
+        let is_outdated = change.signed.as_ref().zip(applied).is_some_and(|(own, applied)| {
+            applied.owners() == own.owners()
+                && applied.lacks() == 0
+                && applied.binding().serial > own.binding().serial
+        });
+        ensure!(
+            !is_outdated,
+            "{} is older than the policy in the cluster: get the newest file first",
+            path.display()
+        );
+        Ok(change)
     }
 
     /// Only a signed policy names its group.
@@ -109,6 +133,10 @@ impl Change {
 
     /// Removes the key, and the name from every list of approvers.
     pub fn remove_approver(&mut self, name: &str) {
+        if self.rules.approver(name).is_none() {
+            let names = Vec::from_iter(self.rules.approvers.iter().map(|it| it.name.as_str())).join(", ");
+            Progress::new().warn(format!("the policy has no approver {name}, only these: {names}"));
+        }
         remove_approver(self.spec(), name);
     }
 

@@ -1,4 +1,4 @@
-//! Signs a policy without a further command, if this person is an owner whose signature suffices.
+//! Signs a policy without a further command, if this person is the group's only owner.
 
 use std::{path::Path, thread::sleep, time::Duration};
 
@@ -23,7 +23,7 @@ impl SoleOwner {
     /// put an older one there, and have its rules signed again unseen.
     pub fn of_last(policy: &SignedPolicy) -> Result<Option<Self>> {
         let file = Credentials::owner_key_for(policy.binding().group);
-        let is_theirs = |file: &_| policy.owners().threshold == 1 && Record::beside(file).ends_with(policy);
+        let is_theirs = |file: &_| policy.owners().keys.len() == 1 && Record::beside(file).ends_with(policy);
         let Some(file) = file.filter(|file| is_theirs(file.as_path())) else { return Ok(None) };
         Ok(Self::with(personal::read(&file, ApproverScheme::Schnorr)?, &file, policy))
     }

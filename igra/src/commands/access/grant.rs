@@ -8,7 +8,6 @@ use std::{
 use anyhow::{Context, Result, ensure};
 use clap::Args;
 use igra_config::{Approver, ApproverScheme};
-use igra_group::GroupId;
 
 use crate::{
     connect::{GroupFlags, has_owners},
@@ -63,8 +62,12 @@ impl Grant {
                  under `administrators`"
             ));
         }
-        let change =
-            self.policy.as_deref().map(|file| self.change(file, &access_request, wallet)).transpose()?;
+        let change = match &self.policy {
+            Some(file) => {
+                Some(self.change(Change::for_group(file, &cluster, &group).await?, &access_request)?)
+            }
+            None => None,
+        };
         access_request.entries().iter().try_for_each(|entry| tokens.file.add(entry))?;
         tokens.write().await?;
         let commands = match self.admin && !has_owners(&group) {
@@ -85,10 +88,8 @@ impl Grant {
         change.save()
     }
 
-    fn change(&self, file: &Path, access_request: &AccessRequest, group: GroupId) -> Result<CheckedChange> {
+    fn change(&self, mut change: Change, access_request: &AccessRequest) -> Result<CheckedChange> {
         let (name, public_key) = (access_request.name.clone(), access_request.approver_key.clone());
-        let mut change = Change::of(file)?;
-        change.check_group(group)?;
         let approver = Approver { name, scheme: ApproverScheme::Schnorr, public_key };
         change.add_approver(&approver)?;
         if self.source.is_some() || !(self.guardian || self.admin) {

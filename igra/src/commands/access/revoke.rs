@@ -9,7 +9,6 @@ use super::grant::DELAY;
 use crate::{
     connect::GroupFlags,
     keys::{Tokens, access_request::checked},
-    payments::Wallet,
     policy::change::{Change, CheckedChange},
     terminal::Progress,
 };
@@ -38,8 +37,7 @@ impl Revoke {
             progress.done(format!("removed the tokens {}; {DELAY}", removed.join(", ")));
         }
         if let Some(file) = &self.policy {
-            let mut change = Change::of(file)?;
-            change.check_group(Wallet::of(&group)?.group)?;
+            let mut change = Change::for_group(file, &cluster, &group).await?;
             change.remove_approver(name);
             return change.check().and_then(CheckedChange::save);
         }

@@ -239,6 +239,18 @@ impl Init {
 }
 
 impl Directory<'_> {
+    /// New keys would not be those of an existing directory, and their backups could later overwrite the real ones.
+    pub fn check_has_keys(&self, mut backups: impl Iterator<Item = PathBuf>) -> Result<()> {
+        let file = self.path.join(GROUP_FILE);
+        let Some(missing) = backups.find(|backup| file.exists() && !backup.exists()) else { return Ok(()) };
+        anyhow::bail!(
+            "{} describes a wallet with other keys, or its key backup {} is missing: choose another --dir, or \
+             specify the key backups with --backup",
+            file.display(),
+            missing.display()
+        )
+    }
+
     /// Fails if the directory describes another wallet.
     pub fn check_is_for(&self, wallet: &Group) -> Result<()> {
         let file = self.path.join(GROUP_FILE);

@@ -9,7 +9,8 @@ use kube::ResourceExt;
 use super::plan::Plan;
 use crate::{
     cluster::Cluster,
-    terminal::{confirm, time},
+    keys::Credentials,
+    terminal::{Progress, confirm, time},
 };
 
 /// `None` if the Secret with the tokens exists, or the group needs none. Companions get new tokens, as theirs are lost.
@@ -20,8 +21,16 @@ pub async fn to_restore(
     yes: bool,
 ) -> Result<Option<Vec<AcceptedToken>>> {
     let secret = group.spec.api.tokens_secret_ref.as_ref().map(|secret| secret.name.clone());
-    if cluster.missing_secrets(secret).await?.is_empty() {
+    if cluster.missing_secrets(secret.clone()).await?.is_empty() {
+        if let Some(secret) = secret.filter(|_| wants_none) {
+            Progress::new().warn(format!(
+                "the Secret {secret} exists, so its tokens stay valid: remove any stolen one with `igra access revoke`"
+            ));
+        }
         return Ok(None);
+    }
+    if wants_none {
+        Credentials::to(group, saved.about.group_id)?.renew_tokens()?;
     }
     let mut tokens = saved.about.tokens.clone();
     tokens.retain(|token| !wants_none && Role::of_object(&group.name_any(), &token.name).is_none());

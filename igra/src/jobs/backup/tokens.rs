@@ -8,9 +8,11 @@ use igra_api::{AcceptedToken, ErrorCode, routes};
 
 use crate::connect::{Signer, is_refusal};
 
-/// Fails if the members do not let this token make a backup. Members of 0.4 list no tokens.
+/// Fails if the members do not let this token make a backup. `members` also counts those that do not respond.
+/// Members of 0.4 list no tokens.
 pub(super) async fn accepted_by(
     signers: &mut [Signer],
+    members: usize,
     earlier: &[AcceptedToken],
 ) -> Result<Vec<AcceptedToken>> {
     let ask = async |signer: &mut Signer| {
@@ -23,7 +25,7 @@ pub(super) async fn accepted_by(
         "this token lacks the role backup. Create one with `igra access create NAME --role read,backup`, and pass \
          it with --token-file, or as backup.token in the directory of --access"
     );
-    Ok(agreed(&Vec::from_iter(lists.into_iter().flatten()), signers.len(), earlier))
+    Ok(agreed(&Vec::from_iter(lists.into_iter().flatten()), members, earlier))
 }
 
 /// The tokens that most of the members for which they are valid report, so that a dishonest member cannot add one. If

@@ -52,6 +52,10 @@ async fn mainnet_is_refused_or_safe(shell: &Shell<'_>) -> Result<()> {
     shell
         .run("igra check --dir real; ! grep -L cipher real-keys/*.key $IGRA_HOME/real-*/*.key | grep .")
         .await?;
+    shell.run("cp -r real moved").await?;
+    let elsewhere = init.replace("--dir real --backup real-keys", "--dir moved --backup none -n elsewhere");
+    shell.refused(&elsewhere, "specify the key backups with --backup").await?;
+    shell.run("test ! -e none").await?;
     shell.edit("real/group.yaml", |spec| spec["suspend"] = true.into())?;
     shell
         .run(
@@ -176,8 +180,12 @@ async fn everybody_is_back_after_a_lost_namespace(shell: &Shell<'_>, payee: &str
     shell.run("IGRA_HOME=bo igra halt novice --reason drill").await?;
 
     let revoke = format!("{AS_USER}; igra access revoke bo --group novice --policy git/policy.yaml");
+    shell.run("cp git/policy.yaml stale.yaml").await?;
     shell
         .run(&format!("{revoke}; {revoke}; kubectl apply -k git; {DELIVER}; ! grep -w bo git/policy.yaml"))
+        .await?;
+    shell
+        .refused("igra access grant bo.yaml --group novice --policy stale.yaml", "is older than the policy")
         .await?;
     shell
         .run("igra access list --group novice | grep -w shop; ! igra access list --group novice | grep -w bo")

@@ -14,6 +14,7 @@ use crate::{
     connect::hosts,
     keys::{Tokens, access_request::token_entry},
     payments::rules::Rules,
+    policy::change::Change,
     terminal::Progress,
 };
 
@@ -47,6 +48,9 @@ impl Application {
             Some(file) => Some(certificates::read(file)?),
             None => self.authority_in_secret(cluster, group).await?,
         };
+        if let Some(policy) = &self.policy {
+            Change::for_group(policy, cluster, group).await?;
+        }
         let change = self.change_of_policy(&connection, name)?;
         let unfinished = stage(&connection)?;
         tokens.file.add(&entry(&connection.token))?;
