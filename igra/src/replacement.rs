@@ -210,6 +210,16 @@ impl<'a> SecretReplacement<'a> {
         timeout: Duration,
         progress: &Progress,
     ) -> Result<()> {
+        if secret.is_some() {
+            let api = &self.group.spec.api;
+            let mounted = api.tokens_secret_ref.iter().chain(&api.tls_secret_ref).map(|it| it.name.clone());
+            let missing = self.cluster.missing_secrets(mounted).await?.join(" and ");
+            ensure!(
+                missing.is_empty(),
+                "{} could not start again without the Secret {missing}: see docs/runbook.md#a-secret-is-missing",
+                self.name
+            );
+        }
         self.update_backup(passphrase, progress)?;
         if secret.is_none() && !self.was_interrupted() {
             return Ok(());

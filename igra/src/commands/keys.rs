@@ -11,7 +11,7 @@ use clap::Subcommand;
 
 pub const EXAMPLES: &str = "Examples:
   igra keys create --name anna --network mainnet --out anna.key
-  igra keys join treasury --member alpha --network mainnet > alpha.yaml
+  igra keys join treasury --member alpha --network mainnet --owners owners.yaml > alpha.yaml
   igra keys restore keys/treasury-alpha.yaml
   igra keys wrap --member alpha --vault vault.yaml";
 

@@ -30,7 +30,7 @@ use serde_json::{Value, json};
 
 use self::{keys::KeyBackups, plan::Plan, steps::Recovery, timelock::Candidate};
 use crate::{
-    backup::{BackupLocation, Hold},
+    backup::{BackupLocation, Hold, bucket_of},
     cluster::{Cluster, ClusterFlags, GroupName, SuspensionAnnotation},
     connect::PodExec,
     keys::{Passphrase, Wrapping, companion::Given},
@@ -116,8 +116,8 @@ impl Recover {
             .as_deref()
             .map_or_else(|| KeyBackups::find(&self.keys, &name), KeyBackups::described_by)?;
         let for_backup = Given::variables(Role::Backup, self.bucket_env.as_deref())?;
-        let place =
-            BackupLocation::open_with(&location, &name, &for_backup.as_text()).context(plan::NO_BACKUP)?;
+        let place = BackupLocation::open_with(&location, &name, &for_backup.as_text());
+        let place = if bucket_of(&location)?.is_some() { place? } else { place.context(plan::NO_BACKUP)? };
         progress.doing(format!("reading the backup from {place}"));
         let chosen = plan::choose(&place, self.at.as_deref(), &keys).await?;
         progress.done(format!("the backup {} is intact and has a valid signature", chosen.0.about.name));

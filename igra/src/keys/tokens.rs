@@ -39,7 +39,10 @@ impl Tokens {
             "the group's API does not require tokens. To require them, set spec.api.tokensSecretRef to a Secret",
         )?.name;
         let api: Api<Secret> = cluster.api();
-        let secret = api.get(name).await.with_context(|| format!("could not read the Secret {name}"))?;
+        let secret = api.get_opt(name).await.with_context(|| format!("could not read the Secret {name}"))?;
+        let secret = secret.with_context(|| {
+            format!("the Secret {name} does not exist: see docs/runbook.md#a-secret-is-missing")
+        })?;
         let content = secret.data.as_ref().and_then(|files| files.get(TOKENS_FILE));
         let content = content.with_context(|| format!("the Secret {name} has no {TOKENS_FILE}"))?;
         // This check comes first, because its errors never quote a token.

@@ -74,7 +74,8 @@ fn in_terms_of_flags(item: Item) -> Item {
         Id::SharedNodes => "pass --node MEMBER=grpc://HOST:PORT for each member, or only --dir",
         Id::Backups => "pass --bucket s3://BUCKET/PREFIX and --bucket-env FILE",
         Id::Owners => {
-            "pass --owners with new keys, or add owners afterwards: see docs/guides/require-signed-policies.md"
+            "a key gets its owners when it is created: pass --owners with a new group name, or accept this item and see \
+             docs/guides/require-signed-policies.md"
         }
         _ => return item,
     };

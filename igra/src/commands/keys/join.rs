@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use anyhow::Result;
+use anyhow::{Result, ensure};
 use clap::Args;
 use igra_config::HostPort;
 use igra_group::Network;
@@ -15,9 +15,10 @@ use crate::{
 };
 
 pub const EXAMPLES: &str = "Examples:
-  igra keys join treasury --member alpha --network mainnet --address alpha.example.org:31120 > alpha.yaml
-  igra keys join treasury --member alpha --network mainnet --from-kaspawallet keys.json --path m/0/0/1 \\
-    --first-start TIME > alpha.yaml
+  igra keys join treasury --member alpha --network mainnet --owners owners.yaml \\
+    --address alpha.example.org:31120 > alpha.yaml
+  igra keys join treasury --member alpha --network mainnet --owners owners.yaml \\
+    --from-kaspawallet keys.json --path m/0/0/1 --first-start TIME > alpha.yaml
 
 Exchange the printed member entry with the other key holders. Each of you then runs `igra init` with all the entries.
 An entry contains no secrets, but must not be altered in transit: afterwards, compare the group's address with the
@@ -43,6 +44,9 @@ pub struct Join {
     /// Pin the keys to the owners in this file, for `igra init --owners`
     #[arg(long, value_name = "FILE")]
     owners: Option<PathBuf>,
+    /// On mainnet, create the keys without --owners. Anyone who can edit the policy then controls the funds
+    #[arg(long, value_name = "ITEM", value_parser = ["owners"], conflicts_with = "owners")]
+    accept: Option<String>,
     #[command(flatten)]
     passphrase: Passphrase,
     #[command(flatten)]
@@ -60,7 +64,6 @@ impl Join {
         let owners =
             self.owners.as_deref().map(igra_config::Owners::load).transpose()?.map(|owners| owners.hash());
         let cluster = self.target.connect(&group).await?;
-        cluster.make_namespace().await?;
         let places = KeyLocations {
             cluster: &cluster,
             group: &group,
@@ -71,6 +74,15 @@ impl Join {
             existing: &self.existing,
             owners,
         };
+        ensure!(
+            self.network != Network::Mainnet
+                || owners.is_some()
+                || self.accept.is_some()
+                || places.backup(name).exists(),
+            "a key gets its owners when it is created, and a mainnet group needs owners: pass --owners FILE, as in \
+             docs/guides/require-signed-policies.md#1-name-the-owners, or --accept owners"
+        );
+        cluster.make_namespace().await?;
         let entry = places.provide(name, &progress).await?;
         if let Some(seat) = &entry.kaspawallet {
             progress.done(format!(

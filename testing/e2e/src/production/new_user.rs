@@ -30,6 +30,7 @@ pub async fn is_safe_with_the_fewest_flags(stage: &Stage) -> Result<String> {
         create(shell).await?;
         only_the_owner_adds_a_recipient(shell, payee).await?;
         nothing_leaks_or_gets_lost(shell, &s3).await?;
+        deleted_secrets_come_back(shell).await?;
         a_new_disk_heals(shell).await?;
         everybody_is_back_after_a_lost_namespace(shell, payee).await
     };
@@ -41,6 +42,7 @@ pub async fn is_safe_with_the_fewest_flags(stage: &Stage) -> Result<String> {
 async fn mainnet_is_refused_or_safe(shell: &Shell<'_>) -> Result<()> {
     let weak = "igra init real --network mainnet --threshold 2 --members a,b,c --node grpc://kaspad:16110";
     shell.refused(weak, "--accept group-size,shared-nodes,backups").await?;
+    shell.refused("igra keys join real --member a --network mainnet", "--accept owners").await?;
     shell.run("! kubectl get namespace real && test ! -e keys").await?;
 
     let init = format!("USER=anna igra init real --network mainnet {FEWEST} --dir real --backup real-keys");
@@ -150,6 +152,21 @@ async fn nothing_leaks_or_gets_lost(shell: &Shell<'_>, s3: &S3) -> Result<()> {
     prints(shell, &passes, &["passed"]).await?;
     s3.empty("igra/novice").await?;
     prints(shell, &passes, &["passed"]).await
+}
+
+async fn deleted_secrets_come_back(shell: &Shell<'_>) -> Result<()> {
+    for secret in ["novice-tokens", "novice-tls"] {
+        shell.stage.kubectl.remove_keys(GROUP, secret).await?;
+    }
+    shell.refused("igra access list --group novice", "a-secret-is-missing").await?;
+    shell.refused("igra recover novice --from s3://backups/igra", "error: S3 needs credentials").await?;
+
+    let recover = shell.commands("runbook.md", "A Secret is missing")?.replace("treasury", GROUP);
+    let recover = recover.trim().replace("BUCKET", "backups");
+    shell.run(&format!("{recover} --passphrase-file passphrase --yes --timeout 5m")).await?;
+
+    shell.run("igra access list --group novice | grep -w shop").await?;
+    prints(shell, &format!("{CHECK} > report && echo passed; cat report"), &["passed"]).await
 }
 
 async fn a_new_disk_heals(shell: &Shell<'_>) -> Result<()> {
