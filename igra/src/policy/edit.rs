@@ -20,7 +20,7 @@ pub fn keeping_layout(text: &str, wanted: &Value) -> Option<String> {
         let has_comments = |proposal: &String| proposal.matches('#').count() >= text.matches('#').count();
         text = match change.appended() {
             Some(_) => block().filter(|it| is_empty && has_comments(it)).or_else(flow).or_else(block),
-            None => block().or_else(flow),
+            None => change.without_word(&text, is_right).or_else(block).or_else(flow),
         }?;
     }
     Some(text)
@@ -130,6 +130,18 @@ impl FieldChange {
         text.match_indices(&old)
             .map(|(at, _)| [&text[..at], &new, &text[at + old.len()..]].concat())
             .find(is_right)
+    }
+
+    /// Removes a name from a list in brackets.
+    fn without_word(&self, text: &str, is_right: impl Fn(&String) -> bool) -> Option<String> {
+        let word = self.old.as_ref()?[self.removed()?].as_str()?;
+        let spellings = [word.to_owned(), format!("\"{word}\""), format!("'{word}'")];
+        let mut parts = spellings.iter().flat_map(|it| [format!("{it}, "), format!(", {it}"), it.clone()]);
+        parts.find_map(|part| {
+            text.match_indices(&part)
+                .map(|(at, _)| [&text[..at], &text[at + part.len()..]].concat())
+                .find(&is_right)
+        })
     }
 
     /// The position of the first item that a shortened list has lost.

@@ -7,7 +7,6 @@ metadata:
   name: treasury-kaspa
   labels:
     pod-security.kubernetes.io/enforce: restricted
-    igra.dev/kaspa-chain: "true"
   # Deleting the namespace deletes the chain.
   annotations:
     kustomize.toolkit.fluxcd.io/prune: disabled

@@ -79,6 +79,7 @@ fn peers_confirm_the_policy_after_a_restart_only_in_a_database_that_the_member_h
         signer.rows.remove(&key);
         signer.rows.extend(proof.map(|proof| (key.clone(), proof)));
         signer.restart();
+        signer.take(Input::Chain(tip_at(100)));
         signer.wallet(super::sweeping::coins(&signer));
         deliver(&mut signer, 5, &policy());
         signer.take(Input::Drawn([8; 32]));
