@@ -58,7 +58,11 @@ fn a_member_that_missed_the_halt_may_forget_an_approval_in_the_revert_of_all_vol
     assert_eq!(run(261_341_573_658, OmittedRule::None, false).violation, None);
 }
 
-/// The case is rare. Even with these faults, only about one seed in 100 reaches it.
+#[test]
+fn a_member_that_missed_the_other_payments_of_an_id_gets_them_when_it_refuses_the_void() {
+    assert_eq!(run(630_847_394_030, OmittedRule::None, false).violation, None);
+}
+
 #[test]
 fn a_cancel_ends_an_expired_request_that_only_one_member_has_and_a_liar_has_approved() {
     assert_eq!(run(665_239_605_825, OmittedRule::None, false).violation, None);
@@ -74,6 +78,7 @@ fn a_liar_that_uses_up_the_internal_fees_only_prolongs_a_quarantine() {
     assert_eq!(run(665_239_607_230, OmittedRule::None, false).violation, None);
 }
 
+/// The case is rare. Even with these faults, only about one seed in 100 reaches it.
 #[test]
 fn a_member_that_cannot_trace_a_vanished_deposit_goes_on_by_its_administrators_word() {
     let upheavals = Upheavals::default();

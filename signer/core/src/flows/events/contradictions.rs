@@ -37,6 +37,14 @@ impl<R: Rules> Coordinator<R> {
         }
     }
 
+    /// A member that sees no reason for a void may have missed this signer's evidence, although its own has arrived.
+    pub(crate) fn show_contradictions(&mut self, to: MemberIndex, void: &ProposalId) {
+        let mut events =
+            self.facts().tracked(void).and_then(|it| Some(it.body()?.events.clone())).unwrap_or_default();
+        events.retain(|event| self.facts().is_split(event));
+        events.iter().for_each(|event| self.announce(To::Member(to), event));
+    }
+
     /// Sends the evidence of *contradicted* requests (different payments under one id) to members whose payment is
     /// unknown. A member with another payment responds with its evidence. Each exchange covers some of the requests,
     /// and the next one continues after them.

@@ -10,6 +10,9 @@ impl<R: Rules> Coordinator<R> {
         self.proposals.by_id.get(&refuse.proposal).ok_or(Ignored::UnknownProposal)?;
         self.proposals.add_refusal(from, &refuse, self.setup.now.monotonic);
         let Refuse { proposal, code, mut detail, .. } = refuse;
+        if code == RefusalCode::NoVoidReason {
+            self.show_contradictions(from, &proposal);
+        }
         detail.truncate(detail.char_indices().nth(MAX_DETAIL).map_or(detail.len(), |(at, _)| at));
         self.out.note(Note::PeerRefused { from, proposal, code, detail });
         Ok(())
