@@ -64,6 +64,13 @@ fn a_member_that_missed_the_other_payments_of_an_id_gets_them_when_it_refuses_th
 }
 
 #[test]
+fn a_restored_member_shows_its_payment_of_a_contradicted_id_again() {
+    for seed in [693_694_651_189, 693_694_652_209] {
+        assert_eq!(run(seed, OmittedRule::None, false).violation, None, "{seed}");
+    }
+}
+
+#[test]
 fn a_cancel_ends_an_expired_request_that_only_one_member_has_and_a_liar_has_approved() {
     assert_eq!(run(665_239_605_825, OmittedRule::None, false).violation, None);
 }

@@ -44,6 +44,18 @@ fn an_event_with_a_different_payment_at_each_member_is_voided() {
 }
 
 #[test]
+fn a_payment_that_was_forgotten_counts_again_when_a_member_shows_it() {
+    let mut signer = Signer::new(0, Q2);
+    signer.take(Input::Event(event(1)));
+    hears_of(&mut signer, 1, &told_elsewhere(1));
+    hears_of(&mut signer, 1, &told_elsewhere(2));
+
+    hears_of(&mut signer, 2, &told_elsewhere(1));
+
+    assert!(signer.coordinator.facts().is_split(&key(&event(1))));
+}
+
+#[test]
 fn an_event_that_nobody_can_pay_does_not_end_the_view() {
     let mut signer = Signer::new(1, Q2);
     signer.take(Input::Event(event(1)));

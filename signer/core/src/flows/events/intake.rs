@@ -139,6 +139,8 @@ impl<R: Rules> Coordinator<R> {
         let taken = self.on_event(event, Some(from));
         match taken {
             Ok(()) => self.pulled(from, key),
+            // The request remembers this evidence for as long as a peer has it, and needs it again after that.
+            Err(Ignored::Replayed) if self.events.sessions.contains_key(&key) => {}
             Err(_) => self.events.verifying.never_again(hash),
         }
         taken
