@@ -71,6 +71,11 @@ fn a_restored_member_shows_its_payment_of_a_contradicted_id_again() {
 }
 
 #[test]
+fn no_approval_of_a_batch_is_passed_on_after_the_void_of_a_cancelled_request_in_it() {
+    assert_eq!(run(42_159_696_400, OmittedRule::None, false).violation, None);
+}
+
+#[test]
 fn a_cancel_ends_an_expired_request_that_only_one_member_has_and_a_liar_has_approved() {
     assert_eq!(run(665_239_605_825, OmittedRule::None, false).violation, None);
 }

@@ -10,8 +10,10 @@ impl<'a, R: Rules> Facts<'a, R> {
     /// Whether a stop withholds a proposal's approvals and partial signatures, including those from before the stop.
     pub(crate) fn is_stopped(&self, proposal: &Proposal) -> bool {
         let is_halted = R::holds(Rule::Withheld) && self.readiness.is_halted() || self.may_have_lost_stops();
+        // A cancel leaves memory with its request, while a batch with that request may still be open.
         let is_covered = |event: &EventKey| {
-            R::holds(Rule::Withheld) && self.events.cancels.contains_key(event)
+            R::holds(Rule::Withheld)
+                && (self.events.cancels.contains_key(event) || !self.events.is_open(event))
                 || self.stop_of(event).is_some()
         };
         match proposal.kind {
