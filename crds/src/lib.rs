@@ -14,7 +14,6 @@ mod group;
 mod network;
 #[doc(hidden)]
 pub mod node_pod;
-mod old_names;
 mod payment;
 mod pod;
 mod policy;
@@ -53,8 +52,6 @@ pub use status::{
 pub use storage::{AccessMode, MemberStorage, StorageSpec};
 pub use vault::VaultSpec;
 
-/// The API group of our resources, and the prefix of our labels and annotations.
-pub const API_GROUP: &str = "igra.dev";
 /// Annotation of a SignerGroup. With the value `disabled`, the operator only writes the group's status and stops
 /// suspended members.
 pub const RECONCILE: &str = "igra.dev/reconcile";

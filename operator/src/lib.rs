@@ -11,7 +11,6 @@ mod context;
 mod error;
 mod group;
 mod metrics;
-mod old_names;
 mod payment_request;
 mod run;
 #[cfg(test)]

@@ -12,10 +12,11 @@
 
 use std::{fs, path::Path};
 
+use igra_api::{Client, routes};
 use igra_config::{ApiSource, Config, DestinationRule, GroupConfig, PolicyFile, SourceRule};
 use igra_group::Network;
 use igra_ports::free_port;
-use igra_signer::{cli::Way, keys::MemberSecrets, node};
+use igra_signer::{api::socket, keys::MemberSecrets, node};
 use serde_json::json;
 
 /// The address that the group may pay.
@@ -33,13 +34,14 @@ async fn main() -> anyhow::Result<()> {
     let running = tokio::spawn(signer.run(async { drop(stopped.await) }));
 
     // Programs on the same machine ask it over a socket. Others use HTTP and a token.
-    let api = Way::beside(&config);
-    let identity = api.get("/v1/identity").await?;
+    let mut api = Client::at_socket(socket::path(&config.data_dir));
+    let identity = json!(api.call(routes::IDENTITY, &()).await?);
     println!("member {} of a group on {}", identity["member"], identity["network"]);
     let rent =
         json!({"source": "letters", "id": "rent-1", "recipient": LANDLORD, "amountSompi": "2500000000"});
-    println!("the rent is {}", api.post("/v1/events", rent).await?["state"]);
-    println!("the Kaspa node is synced: {}", api.get("/v1/group").await?["nodeSynced"]);
+    let receipt = api.call(routes::SUBMIT, &serde_json::from_value(rent)?).await?;
+    println!("the rent is {}", json!(receipt)["state"]);
+    println!("the Kaspa node is synced: {}", api.call(routes::GROUP, &()).await?.node_synced);
 
     // The same happens after SIGTERM: accepted requests are on the disk, and the next start goes on with them.
     drop(stop);

@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! let metrics = ChainMetrics::register(&registry)?;
-//! let chain = Chain::spawn(&config.kaspa_node.endpoints, &group, beginning, inputs, metrics);
+//! let chain = Chain::spawn((&config.kaspa_node.endpoints, breaker), &group, beginning, None, inputs, metrics);
 //! let outcome = chain.submitter().submit(&transaction).await;
 //! ```
 //! The signer's loop receives [`Input::Chain`], [`Input::BlockTime`] and [`Input::Wallet`].
@@ -64,7 +64,6 @@ use metrics::HealthWriter;
 use watch::Watch;
 
 /// The block after which the signer starts to read the chain, and the foreign UTXOs that it watches.
-#[doc(alias = "start")]
 pub struct Beginning {
     /// The last block of the virtual chain that the database has recorded. None for a signer that never ran.
     pub cursor: Option<BlockId>,
@@ -89,45 +88,21 @@ pub struct Chain {
 }
 
 impl Chain {
-    /// Starts to watch the nodes at `endpoints` (`grpc://host:port`) for a group. Inputs wait while the loop is busy.
+    /// Starts to watch the nodes at `endpoints` (`grpc://host:port`) for a group. Inputs wait while the loop is busy. Only
+    /// `cursor_daa` shows whether a node that does not know the cursor is merely behind.
     pub fn spawn(
-        endpoints: &[String],
-        group: &Group,
-        beginning: Beginning,
-        inputs: mpsc::Sender<Input>,
-        metrics: ChainMetrics,
-    ) -> Self {
-        Self::spawn_with(BreakerSettings::default(), endpoints, group, beginning, inputs, metrics)
-    }
-
-    /// As [`Chain::spawn`], for a signer that also knows the DAA score of its cursor. Only that shows whether a node
-    /// which does not know the cursor is merely behind.
-    pub fn resume(
-        endpoints: &[String],
+        (endpoints, breaker): (&[String], BreakerSettings),
         group: &Group,
         beginning: Beginning,
         cursor_daa: Option<u64>,
         inputs: mpsc::Sender<Input>,
         metrics: ChainMetrics,
     ) -> Self {
-        let node = Node::new(endpoints, BreakerSettings::default(), metrics.clone());
+        let node = Node::new(endpoints, breaker, metrics.clone());
         Self::start(node, group, beginning, cursor_daa, inputs, metrics, ChainObserver::default())
     }
 
-    /// As [`Chain::spawn`], with custom settings for the circuit breakers.
-    pub fn spawn_with(
-        breaker: BreakerSettings,
-        endpoints: &[String],
-        group: &Group,
-        beginning: Beginning,
-        inputs: mpsc::Sender<Input>,
-        metrics: ChainMetrics,
-    ) -> Self {
-        let node = Node::new(endpoints, breaker, metrics.clone());
-        Self::start(node, group, beginning, None, inputs, metrics, ChainObserver::default())
-    }
-
-    /// As [`Chain::resume`], with an existing [`Node`], whose endpoints the policy may have restricted already.
+    /// As [`Chain::spawn`], with an existing [`Node`], whose endpoints the policy may have restricted already.
     pub(crate) fn start(
         node: Node,
         group: &Group,

@@ -19,7 +19,6 @@ mod table;
 mod test;
 mod token;
 mod unpaid;
-mod way;
 
 use std::{fmt::Display, process::ExitCode};
 
@@ -29,8 +28,6 @@ use igra_api::routes;
 use serde::Serialize;
 
 use self::connect::wait_for;
-pub use igra_api::client::Token;
-pub use way::Way;
 
 #[cfg(test)]
 pub(crate) use {

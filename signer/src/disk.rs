@@ -14,7 +14,6 @@ const MIN_HEADROOM_BYTES: u64 = 128 << 20;
 const MAX_HEADROOM_BYTES: u64 = GIB;
 
 /// The disk space of a data volume, in bytes. It is all zeros if the file system does not report it.
-#[doc(alias = "DiskSpace")]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Room {
     /// The bytes that a user without privileges can still write.

@@ -21,7 +21,6 @@ pub const EXIT_UNAVAILABLE: u8 = 69;
 const TERMINATION_LOG: &str = "/dev/termination-log";
 
 /// Writes the container's termination message, if there is a file for it.
-#[doc(alias = "termination_message")]
 pub fn write_last_word(text: &str) {
     // Kubernetes provides an empty file. A file with content was mounted in its place, and may belong to the database.
     let of_kubernetes =

@@ -187,15 +187,6 @@ impl ApiHandle {
         self.ask(|answer| Request::Overview { answer }).await
     }
 
-    /// See [`Request::History`].
-    pub async fn history(
-        &self,
-        after: Option<EventKey>,
-        limit: usize,
-    ) -> Result<(Result<u64, Incomplete>, Vec<EndedEvent>), NoAnswer> {
-        self.ask(|answer| Request::History { after, limit, answer }).await
-    }
-
     /// See [`Request::Closed`].
     pub async fn closed(&self, after: Option<EventKey>, limit: usize) -> Result<Vec<ClosedEvent>, NoAnswer> {
         self.ask(|answer| Request::Closed { after, limit, answer }).await
@@ -248,7 +239,7 @@ impl ApiHandle {
     }
 
     pub(crate) async fn admin_command(&self, input: Input) -> Result<Result<(), Ignored>, NoAnswer> {
-        self.ask(|answer| Request::Order { input: Box::new(input), answer }).await
+        self.ask(|answer| Request::Command { input: Box::new(input), answer }).await
     }
 
     async fn ask<T>(&self, request: impl FnOnce(oneshot::Sender<T>) -> Request) -> Result<T, NoAnswer> {

@@ -22,7 +22,6 @@ pub mod log;
 mod memory;
 pub mod metrics;
 pub mod node;
-mod old_names;
 mod policy;
 mod probe;
 mod reserve;

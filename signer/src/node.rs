@@ -1,7 +1,5 @@
 //! Runs a signer in your own program. The items here are defined in the modules that do the work.
 
-#[allow(deprecated, reason = "the old name is exported")]
-pub use crate::old_names::Door;
 
 pub use crate::{
     app::{

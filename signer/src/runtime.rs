@@ -238,10 +238,6 @@ impl Signer {
                 turn.answer(answer, (self.coordinator.stops(), self.coordinator.proofs_of_stops()))
             }
             Request::Overview { answer } => turn.answer(answer, self.coordinator.overview()),
-            Request::History { after, limit, answer } => {
-                let known = self.coordinator.knows_ended_through();
-                turn.answer(answer, (known, self.coordinator.ended_events(after, limit)));
-            }
             Request::Past { after, limit, answer } => {
                 let known = self.coordinator.knows_ended_through();
                 turn.answer(answer, (known, self.coordinator.past_events(after, limit)));
@@ -282,7 +278,7 @@ impl Signer {
                 let both = self.both.as_ref().ok_or_else(|| "this member has no owners".to_owned());
                 turn.answer(answer, both.and_then(|both| both.previous(newest, &file)));
             }
-            Request::Order { input, answer } => {
+            Request::Command { input, answer } => {
                 let ignored = self.input(*input, turn);
                 turn.answer(answer, ignored.map_or(Ok(()), Err));
             }

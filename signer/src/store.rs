@@ -5,7 +5,6 @@ mod identity;
 mod journal;
 mod ledger;
 mod maintenance;
-mod old_names;
 mod options;
 mod origin;
 mod printed;
@@ -34,7 +33,6 @@ type Db = DBWithThreadMode<SingleThreaded>;
 
 /// The signer's open database. Clones share it, and it closes when the last clone is dropped.
 #[derive(Clone)]
-#[doc(alias = "database")]
 pub struct Store {
     db: Arc<Db>,
     dir: Arc<Path>,

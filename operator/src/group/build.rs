@@ -28,8 +28,6 @@ use crate::group::{
     differ,
     validate::{Storage, ValidGroup, ValidMember},
 };
-#[allow(deprecated, reason = "the old names are exported")]
-pub use crate::old_names::{CONFIG_HASH, claims, config_name};
 use kube::Resource;
 use serde::Serialize;
 use serde_json::Value;

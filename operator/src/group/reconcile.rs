@@ -169,7 +169,7 @@ pub(crate) async fn reconcile_policy(
     let (old, new) = match &found.0 {
         Ok(policy) => (
             policy.status.as_ref(),
-            status::policy_status_beside(policy, &validate::policy_problems(policy), &users, unreadable, now),
+            status::policy_status(policy, &validate::policy_problems(policy), &users, unreadable, now),
         ),
         Err(why) => (None, status::unreadable_policy(why)),
     };

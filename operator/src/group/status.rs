@@ -12,14 +12,12 @@ pub(crate) mod transition_time;
 pub(crate) mod words;
 
 pub use self::facts::{Facts, Sync};
-pub(crate) use self::policy::{name_other_images, policy_status_beside};
+pub(crate) use self::policy::name_other_images;
 pub use self::{
     events::{events, payment_events},
     policy::{policy_status, revision},
 };
 use self::{facts::ConditionValue, summary::summarised, transition_time::stamped};
-#[allow(deprecated, reason = "the old name is exported")]
-pub use crate::old_names::transitions;
 pub use crate::payment_request::status as payment;
 use igra_crds::{
     ConditionStatus, ConditionType, GroupPolicyStatus, MemberStatus, Reason, ReserveStatus, SettingsState,

@@ -44,7 +44,7 @@ const LATEST: Duration = Duration::from_secs(300);
 const LATEST_WHILE_PENDING: Duration = Duration::from_secs(15);
 
 /// The answer of a group's members.
-#[expect(clippy::large_enum_variant, reason = "a box would change a released type")]
+#[expect(clippy::large_enum_variant, reason = "it is matched at once, and never kept")]
 pub enum Heard {
     /// A member has accepted the request, and shows this event for it.
     Known(Event),

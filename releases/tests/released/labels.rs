@@ -32,7 +32,7 @@ fn every_variant_keeps_its_name() {
     keeps(
         igra_core::Alarm::VARIANTS,
         "equivocation own_promise_unknown own_epoch_unknown own_partial_bad sign_failed combine_failed \
-         paid_twice log_cut own_log_cut key_date_too_late",
+         paid_twice log_cut own_log_cut",
     );
     keeps(
         igra_core::Ignored::VARIANTS,

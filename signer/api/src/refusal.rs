@@ -43,7 +43,6 @@ pub const DETAILS: &[(&str, &[&str], &str)] = &[
 ];
 
 /// An error response of a signer.
-#[doc(alias = "ErrorResponse")]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
 #[error("{message} ({code})")]
 #[non_exhaustive]

@@ -22,7 +22,6 @@ use crate::{
 };
 
 /// The state machine of one signer. Every signer runs a `Coordinator<Strict>`. The simulator can also use other rules.
-#[doc(alias = "StateMachine")]
 pub struct Coordinator<R: Rules = Strict> {
     pub(crate) setup: Setup<R>,
     pub(crate) clock: Clock,
@@ -103,9 +102,6 @@ impl<R: Rules> Coordinator<R> {
             Input::ConfirmRecords { reason } => self.on_confirm_records(reason)?,
             Input::Rejoin { reason } => self.on_rejoin(reason),
             Input::ClosedElsewhere { closed, reason } => self.on_closed_elsewhere(closed, reason)?,
-            Input::PredecessorEnded { ended, reason } => {
-                self.on_past_events(ended.into_iter().map(Into::into).collect(), reason)
-            }
             Input::PastEvents { events, reason } => self.on_past_events(events, reason),
             Input::Moved => self.readiness.end_payments(&mut self.out),
             Input::PredecessorKnown { through, reason } => self.on_predecessor_known(through, reason)?,

@@ -95,7 +95,6 @@ mod facts;
 mod flows;
 mod gate;
 pub mod messages;
-mod old_names;
 mod parts;
 mod prelude;
 mod records;
@@ -126,8 +125,6 @@ pub use facts::{
 pub use gate::anchor::anchor_rule_with_parents;
 pub use gate::anchor::{AnchorConflict, Earlier, anchor_rule};
 pub use messages::{EndedEvent, MessageKind};
-#[allow(deprecated, reason = "the old names are exported")]
-pub use old_names::{Signs, coins_are_explained, is_washed, unwashed};
 #[doc(hidden)]
 pub use parts::signing_records::parents::Parents;
 pub use records::*;

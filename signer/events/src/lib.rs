@@ -15,7 +15,6 @@ pub mod hyperlane;
 mod json;
 pub mod layerzero;
 pub mod list;
-mod old_names;
 mod proven;
 mod quote;
 mod request;

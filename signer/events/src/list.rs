@@ -166,7 +166,7 @@ pub enum ListError {
         /// The file's columns, for a person.
         columns: String,
     },
-    /// Like [`Self::NoIds`], but a column could have the ids. The value suggests it. Only [`read_fully`] returns this.
+    /// Like [`Self::NoIds`], but a column could have the ids. The value suggests it.
     #[error(
         "the file has no column \"id\", and only an id prevents a duplicate payment. {0}. Otherwise give the list a \
          unique name from which the ids are derived, for example --name prizes-may"
@@ -187,39 +187,7 @@ pub enum ListError {
 }
 
 /// Reads all lines as requests of one source. Empty lines are left out.
-pub fn read(content: &[u8], source: &str, network: Network) -> Result<Vec<Line>, ListError> {
-    read_with(content, source, network, &Options::default()).map(|list| list.lines)
-}
-
-/// Like [`read`], with the user's options. It also returns the parts of the file that were ignored.
-pub fn read_with(
-    content: &[u8],
-    source: &str,
-    network: Network,
-    options: &Options,
-) -> Result<List, ListError> {
-    read_chosen(content, source, network, options, &Choice::default()).map(|(list, _)| list)
-}
-
-/// Like [`read_with`], with the user's choice of columns. It also returns lines for a person to read before paying: the
-/// titles, the columns used, and a summary of the other columns.
-pub fn read_chosen(
-    content: &[u8],
-    source: &str,
-    network: Network,
-    options: &Options,
-    choice: &Choice,
-) -> Result<(List, Vec<String>), ListError> {
-    match read_fully(content, source, network, options, choice) {
-        Ok(Reading { list, overview, .. }) => Ok((list, overview)),
-        // Callers react to `NoIds` by naming the list.
-        Err(ListError::UnchosenIds(_)) => Err(ListError::NoIds),
-        Err(error) => Err(error),
-    }
-}
-
-/// Like [`read_chosen`], but also returns the ids from other candidate columns, and the objections of status columns.
-pub fn read_fully(
+pub fn read(
     content: &[u8],
     source: &str,
     network: Network,

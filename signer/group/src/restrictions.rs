@@ -47,7 +47,6 @@ pub struct Restrictions {
 }
 
 /// An approval tier: payments above an amount need approvals, a waiting time, or both.
-#[doc(alias = "ApprovalTier")]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema, BorshSerialize, BorshDeserialize)]
 #[serde(deny_unknown_fields)]
 #[schemars(!deny_unknown_fields)]
@@ -86,7 +85,6 @@ impl Restrictions {
     }
 
     /// The approval tiers that a payment of this amount must satisfy.
-    #[doc(alias = "approval_tiers")]
     pub fn lines_for(&self, amount: Sompi) -> impl Iterator<Item = &Above> {
         self.above.iter().filter(move |line| amount > line.amount.0)
     }

@@ -10,7 +10,6 @@ mod encryption;
 mod error;
 pub mod kaspawallet;
 mod member;
-mod old_names;
 mod protect;
 mod seal;
 mod secret;

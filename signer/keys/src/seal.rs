@@ -10,7 +10,6 @@ use crate::TransportKey;
 const TAG: &[u8] = b"igra.dev 2026 seal of a backup v1";
 
 /// A member's signature over the hash of a backup, and over the name of the caller who asked for it.
-#[doc(alias = "BackupSignature")]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct BackupSeal {
     /// The name of the caller's token.

@@ -91,7 +91,6 @@ impl Loop {
                 Request::MayHaveMissed { answer, .. } => drop(answer.send(false)),
                 Request::Overview { answer } => drop(answer),
                 Request::Group { answer } => drop(answer.send(self.group())),
-                Request::History { after, limit, answer } => drop(answer.send(self.history(after, limit))),
                 Request::Past { after, limit, answer } => {
                     let (known, ended) = self.history(after, limit);
                     drop(answer.send((known, ended.into_iter().map(Into::into).collect())));
@@ -107,7 +106,7 @@ impl Loop {
                 Request::ReadPreviousPolicy { answer, .. } => drop(answer.send(Err(String::new()))),
                 Request::Compact { answer } => drop(answer.send(())),
                 Request::Closed { after, answer, .. } => drop(answer.send(self.closed(after))),
-                Request::Order { input, answer } => drop(answer.send(self.obey(*input))),
+                Request::Command { input, answer } => drop(answer.send(self.obey(*input))),
             }
         }
     }

@@ -18,7 +18,6 @@ const MAX_FOUND_BYTES: usize = 512 * 1024;
 
 /// A query of the audit log.
 #[derive(Clone, Debug, Default)]
-#[doc(alias = "query")]
 pub struct Search {
     /// Selects only entries with a higher number.
     pub after: u64,

@@ -28,7 +28,6 @@ pub struct BreakerSettings {
 
 /// The state of a breaker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-#[doc(alias = "half-open")]
 pub enum BreakerState {
     /// All calls are let through.
     Closed = 0,

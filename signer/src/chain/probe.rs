@@ -17,7 +17,6 @@ const CALLS: usize = 21;
 
 /// The result of a test of a Kaspa node by [`try_node`].
 #[derive(Clone, Debug)]
-#[doc(alias = "probe")]
 pub struct Trial {
     /// The version of the node's program, as the node reports it.
     pub version: String,

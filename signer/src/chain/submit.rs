@@ -14,7 +14,6 @@ const LIMIT: Duration = Duration::from_secs(5);
 
 /// A transaction to submit.
 #[derive(Clone, Debug)]
-#[doc(alias = "RBF")]
 pub enum Submission {
     /// A transaction of the group. With `replaces`, it is a fee bump (RBF) of a transaction that spends the same UTXO.
     Signed {

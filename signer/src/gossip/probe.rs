@@ -33,7 +33,6 @@ const HELLO: Duration = Duration::from_secs(3);
 
 /// The result of the connectivity test for one peer.
 #[derive(Clone, Debug, Default)]
-#[doc(alias = "connectivity")]
 pub struct Meeting {
     /// Whether at least one of the peer's host names resolves.
     pub is_found: bool,

@@ -75,16 +75,6 @@ pub enum Request {
         /// Gets the overview that the group's page shows.
         answer: oneshot::Sender<Overview>,
     },
-    /// Lists at most `limit` paid or voided requests with keys above `after`, in order of keys, and the DAA score up to
-    /// which this member's payment history is complete.
-    History {
-        /// The last key of the previous page. `None` asks for the first page.
-        after: Option<EventKey>,
-        /// The most requests in the page.
-        limit: usize,
-        /// Gets that DAA score, or the reason why the history is incomplete, and the page.
-        answer: oneshot::Sender<(Result<u64, Incomplete>, Vec<EndedEvent>)>,
-    },
     /// Lists closed and cancelled payment requests, in order of keys.
     Closed {
         /// The last key of the previous page. `None` asks for the first page.
@@ -134,7 +124,8 @@ pub enum Request {
         /// Gets the vetoes and freezes in force, and the members' signed messages that carried them.
         answer: oneshot::Sender<(Vec<StopView>, BTreeSet<Vec<u8>>)>,
     },
-    /// The same as [`Request::History`], with amounts and recipients.
+    /// Lists at most `limit` paid or voided requests with keys above `after`, in order of keys, and the DAA score up to
+    /// which this member's payment history is complete.
     Past {
         /// The last key of the previous page. `None` asks for the first page.
         after: Option<EventKey>,
@@ -160,8 +151,7 @@ pub enum Request {
         answer: oneshot::Sender<Option<UnixSeconds>>,
     },
     /// An admin command, or a person's approval, veto or freeze. The response is sent when its writes are committed.
-    #[doc(alias = "AdminCommand")]
-    Order {
+    Command {
         /// The command as an input of the core.
         input: Box<Input>,
         /// Gets `Ok` if the core applied the command, or the reason why the core ignored it.

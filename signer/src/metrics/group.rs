@@ -269,7 +269,6 @@ impl GroupGauges {
     }
 
     /// Shows the usage of each spending limit. For a limit on each source or recipient, shows the highest usage.
-    #[doc(alias = "spending_limit")]
     pub fn show_budgets<'a>(&self, budgets: impl Iterator<Item = (&'a str, &'a BudgetView)>) {
         let mut most: BTreeMap<&str, (Sompi, Sompi)> = BTreeMap::new();
         for (rule, budget) in budgets {

@@ -106,7 +106,6 @@ impl ProcessGauges {
     }
 
     /// Sets the time that the ledger has reached, and its number of gaps.
-    #[doc(alias = "ledger")]
     pub fn books(&self, through: u64, gaps: usize) {
         self.feed_through.set(number(through));
         self.feed_gaps.set(number(gaps as u64));

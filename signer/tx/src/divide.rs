@@ -8,7 +8,7 @@ use crate::{ChainView, FeeLimits, MAX_CHANGE, Proposal, ProposalKind, Script, ex
 /// A member rejects split change once the wallet has this many UTXOs of the parts' size.
 pub const MAX_POOL: usize = 2_048;
 
-/// The most change outputs of a sweep or consolidation, and the most that versions 0.1 and 0.2 approve for a payment.
+/// The most change outputs of a sweep or consolidation.
 pub const NARROW_CHANGE: usize = 4;
 
 // The least size of parts beyond `NARROW_CHANGE`. The storage mass of smaller parts would be costly on a busy network.
@@ -17,24 +17,13 @@ const LEAST_WIDE_PART: u64 = 25 * SOMPI_PER_KAS;
 // A UTXO is *large* if it can pay this many times as much as the transaction. Smaller parts would soon be used up.
 const TIMES_LARGER: u64 = 4;
 
-/// The same as [`divide_change_up_to`] with the four parts that members of every version approve.
-pub fn divide_change(
-    group: &Group,
-    view: &ChainView,
-    proposal: Proposal,
-    limits: &FeeLimits,
-    coins: usize,
-) -> Proposal {
-    divide_change_up_to(group, view, proposal, limits, coins, NARROW_CHANGE)
-}
-
 /// Returns the proposal with its change in up to `most` equal outputs, and never more than [`MAX_CHANGE`], so that the
 /// group comes to have about `coins` large UTXOs. It does not get more, even if it splits all its large UTXOs at the
 /// same time. Each part is large too: several times the amount that the proposal pays.
 ///
 /// There are fewer parts if the change is too small, or if a limit does not allow more outputs. Voids, migrations and
 /// exits are never divided.
-pub fn divide_change_up_to(
+pub fn divide_change(
     group: &Group,
     view: &ChainView,
     proposal: Proposal,

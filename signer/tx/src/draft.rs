@@ -28,8 +28,8 @@ const MAX_EXTRA_COINS: usize = 2;
 pub enum Purpose<'a> {
     /// 1 to 64 payments of distinct events.
     Pay(&'a [Payment]),
-    /// The same in an exit transaction. The draft still needs [`exit::mine`].
-    Exit(&'a [Payment]),
+    /// The same in an exit transaction, on a lane if one is given. The draft still needs [`exit::mine`].
+    Exit(Option<exit::Lane>, &'a [Payment]),
     /// 1 to 64 events that are never to be paid.
     Void(&'a [EventKey]),
     /// Combine the smallest coins into one, as many as fit.
@@ -42,8 +42,6 @@ pub enum Purpose<'a> {
     /// Combine coins so that the next transaction can pay as much more as possible. It is a consolidation of the coins
     /// that come after those which that transaction spends anyway.
     Merge,
-    /// The same as [`Purpose::Exit`], on a lane.
-    ExitOn(exit::Lane, &'a [Payment]),
 }
 
 /// An order for a draft, with its limits.
@@ -225,7 +223,7 @@ impl<'a> Order<'a> {
         let home = Script::of_wallet(group.wallet());
         let none = Vec::new;
         let (kind, payments, events, rest) = match draft.purpose {
-            Purpose::Pay(payments) | Purpose::Exit(payments) | Purpose::ExitOn(_, payments) => {
+            Purpose::Pay(payments) | Purpose::Exit(_, payments) => {
                 let (payments, events) = in_order(payments)?;
                 (ProposalKind::Pay, payments, events, home)
             }
@@ -236,8 +234,7 @@ impl<'a> Order<'a> {
         };
         let Draft { limits, tags, .. } = *draft;
         let payload = match draft.purpose {
-            Purpose::Exit(_) => exit::encode(&events, 0),
-            Purpose::ExitOn(lane, _) => exit::on_lane(Some(lane), exit::encode(&events, 0)),
+            Purpose::Exit(lane, _) => exit::on_lane(lane, exit::encode(&events, 0)),
             Purpose::Pay(_)
             | Purpose::Void(_)
             | Purpose::Consolidate
@@ -251,7 +248,7 @@ impl<'a> Order<'a> {
     fn draft(&self, draft: &Draft<'_>) -> Result<Proposal, DraftError> {
         let free = || free_coins(self.group, self.view, draft.avoid);
         match draft.purpose {
-            Purpose::Pay(_) | Purpose::Exit(_) | Purpose::ExitOn(..) | Purpose::Void(_) => self.cover(draft),
+            Purpose::Pay(_) | Purpose::Exit(..) | Purpose::Void(_) => self.cover(draft),
             Purpose::Consolidate => {
                 let smallest = |coin: &Coin| (coin.amount, coin.outpoint);
                 self.gather(&first_by(free().collect(), smallest), LEAST_CONSOLIDATED)

@@ -31,7 +31,6 @@ pub struct Funds {
 }
 
 /// Immature UTXOs, which are not deep enough to be spent yet.
-#[doc(alias = "Immature")]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Young {
     /// The sum of these UTXOs.
@@ -128,7 +127,6 @@ impl Funds {
     }
 
     /// Whether the UTXOs cover a payment of this amount, but only after a consolidation.
-    #[doc(alias = "needs_consolidation")]
     pub fn needs_merge_for(&self, amount: Sompi) -> bool {
         amount <= self.rewards.most_without && self.at_once.is_some_and(|at_once| amount > at_once.soon)
     }

@@ -73,7 +73,6 @@ mod kind;
 mod mass;
 #[doc(hidden)]
 pub mod node;
-mod old_names;
 pub mod payload;
 mod proposal;
 mod pskt;
@@ -88,7 +87,7 @@ pub use check::{CheckError, Terms, check, check_again};
 pub use coin::MINIMUM_SOMPI_PER_GRAM;
 pub use coin::{ChainView, Coin, FeeRate, Outpoint};
 pub use combine::{CombineError, SignedTransaction, combine};
-pub use divide::{MAX_POOL, NARROW_CHANGE, divide_change, divide_change_up_to};
+pub use divide::{MAX_POOL, NARROW_CHANGE, divide_change};
 pub use draft::{Draft, DraftError, Purpose, TOO_MANY_COINS, ample_amount, draft};
 pub use fee::fee_rate;
 pub use funds::{AtOnce, Funds, SpendingFees, Young};

@@ -6,7 +6,6 @@ use crate::{DraftError, FeeLimits, FeeRate, Proposal, fee::settle};
 
 /// Returns the fee bump (RBF) of a proposal for this rate. The difference comes from the outputs after the payments,
 /// which must be the group's own. Both proposals spend the same UTXOs, so at most one of them is ever in the chain.
-#[doc(alias = "fee_bump", alias = "rbf")]
 pub fn raise_fee(
     group: &Group,
     proposal: &Proposal,

@@ -127,10 +127,7 @@ fn a_circle_is_found_however_it_is_written() {
     }
 }
 
-/// Without `old_names`, whose items are exported from where they once were.
 fn of(name: &str) -> Imports {
     let sources = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").join(name).join("src");
-    let mut imports = imports::of_crate(&sources.join(if name == "igra" { "main.rs" } else { "lib.rs" }));
-    imports.remove("old_names");
-    imports
+    imports::of_crate(&sources.join(if name == "igra" { "main.rs" } else { "lib.rs" }))
 }

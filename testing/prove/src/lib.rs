@@ -10,7 +10,6 @@ mod losses;
 pub mod mask;
 mod memo;
 pub mod model;
-mod old_names;
 mod promises;
 mod restore;
 pub mod rules;

@@ -9,8 +9,6 @@ use igra_core::{
 };
 use igra_tx::{EventKey, Outpoint, Proposal, Tag};
 
-#[allow(deprecated, reason = "the old name is exported")]
-pub use crate::old_names::Bend;
 use crate::{
     mask::Mask,
     memo::Memo,

@@ -27,7 +27,6 @@ mod moving;
 mod network;
 mod new_disks;
 mod nodes;
-mod old_names;
 mod omitted_rule;
 mod oversight;
 mod own;
@@ -58,8 +57,6 @@ pub use fault::Fault;
 pub use fingerprint::Fingerprint;
 pub use keys::Shape;
 pub use matrix::Matrix;
-#[allow(deprecated, reason = "the old name is exported")]
-pub use old_names::Sabotage;
 pub use omitted_rule::{OmittedRule, run, run_in};
 pub use oversight::Oversight;
 pub use phases::Phase;

@@ -51,7 +51,7 @@ struct Args {
     #[arg(long)]
     corpus: Option<PathBuf>,
     /// Leave out a safety rule on purpose.
-    #[arg(long, alias = "sabotage", value_enum, default_value_t = OmittedRule::None)]
+    #[arg(long, value_enum, default_value_t = OmittedRule::None)]
     omitted_rule: OmittedRule,
 }
 

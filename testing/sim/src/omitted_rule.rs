@@ -42,7 +42,6 @@ pub enum OmittedRule {
     /// A sweep may move any coin.
     SweepTagsOff,
     /// Quarantine ends by accepted transactions, and not only by final ones.
-    #[value(alias = "wash-at-final-off")]
     SweepAtFinalOff,
     /// Quarantine ends without tombstones for the events that ended in the chain.
     TombstonesOff,
@@ -53,7 +52,6 @@ pub enum OmittedRule {
     /// A successor group pays at once.
     AwaitsPredecessorOff,
     /// A gap that no member can fill neither holds events nor causes a quarantine.
-    #[value(alias = "coins-compared-off")]
     GapDoubtedOff,
     /// A signer that was released without its history pays every request.
     UnknownHeldOff,

@@ -88,8 +88,7 @@ impl<R: Rules> World<R> {
                 Alarm::OwnPartialBad { .. }
                 | Alarm::SignFailed { .. }
                 | Alarm::CombineFailed { .. }
-                | Alarm::PaidTwice { .. }
-                | Alarm::KeyDateTooLate { .. } => false,
+                | Alarm::PaidTwice { .. } => false,
             };
             self.tell(name(member), |_| format!("raises an alarm: {}", story::shown(alarm)));
             if !expected && !self.liars.has(member) {

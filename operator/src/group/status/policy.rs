@@ -23,18 +23,8 @@ use crate::group::{
 const UNLIMITED: &str = "the policy allows any destination and does not limit the total, so anyone who \
     can request a payment can empty the wallet. Add a spending limit with `scope: group` to `volumes`";
 
-/// Builds the status of a policy. `users` are the groups that name it.
+/// Builds the status of a policy. `users` are the groups that name it, and `unreadable` is one that may.
 pub fn policy_status(
-    policy: &GroupPolicy,
-    problems: &[Problem],
-    users: &[&SignerGroup],
-    now: Timestamp,
-) -> GroupPolicyStatus {
-    policy_status_beside(policy, problems, users, None, now)
-}
-
-/// The same if a group that cannot be read may name the policy too. `unreadable` is its name.
-pub(crate) fn policy_status_beside(
     policy: &GroupPolicy,
     problems: &[Problem],
     users: &[&SignerGroup],

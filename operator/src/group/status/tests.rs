@@ -180,7 +180,7 @@ fn a_group_counts_as_suspended_only_if_no_member_is_left() {
 #[test]
 fn a_policy_that_can_pay_nothing_says_so() {
     let said = |change: fn(&mut serde_json::Value)| {
-        let status = policy_status(&samples::policy(change), &[], &[], EARLIER.parse().unwrap());
+        let status = policy_status(&samples::policy(change), &[], &[], None, EARLIER.parse().unwrap());
         (status.conditions[0].status.clone(), status.conditions[0].reason.clone())
     };
     let told = |reason: &str| ("True".to_owned(), reason.to_owned());
@@ -207,7 +207,7 @@ fn a_policy_that_pays_anyone_without_a_limit_says_so() {
             policy["spec"]["destinations"] = json!({"anyone": true});
             policy["spec"]["volumes"] = scopes.iter().map(volume).collect();
         });
-        let status = policy_status(&policy, &[], &[], EARLIER.parse().unwrap());
+        let status = policy_status(&policy, &[], &[], None, EARLIER.parse().unwrap());
         assert_eq!(status.conditions[0].reason, expected, "{scopes:?}");
     }
 }
@@ -283,7 +283,7 @@ fn a_policy_is_in_force_when_the_last_member_reports_it() {
         assert_eq!((of(&status, "PolicyProgrammed").0, of(&status, "Ready").0), (programmed, ready));
         assert_eq!(status.policy_in_force.as_deref(), in_force);
         group.status = Some(status);
-        let own = policy_status(&POLICY, &[], &[&group], EARLIER.parse().unwrap());
+        let own = policy_status(&POLICY, &[], &[&group], None, EARLIER.parse().unwrap());
         assert_eq!(own.conditions[1].status == "True", in_force.is_some());
     }
 }

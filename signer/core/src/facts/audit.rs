@@ -108,7 +108,6 @@ pub(crate) fn audit_fact_of_alarm<'a>(alarm: &Alarm) -> Option<AuditFact<'a>> {
         // The proofs are stored elsewhere, and a dishonest member could cause an unlimited number of entries.
         Alarm::Equivocation { .. } => None,
         // This alarm concerns the member's knowledge of the history, and no funds.
-        Alarm::KeyDateTooLate { .. } => None,
         // The halt or the quarantine that follows has an entry.
         Alarm::OwnPromiseUnknown { .. }
         | Alarm::OwnEpochUnknown { .. }

@@ -113,7 +113,6 @@ pub struct RulingsMessage {
 }
 
 /// The handshake: the first message to a peer.
-#[doc(alias = "handshake")]
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Hello {
     /// The sender's highest promise number, which counts its approvals.

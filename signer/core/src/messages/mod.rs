@@ -19,8 +19,6 @@ mod history;
 mod kind;
 mod stops;
 
-#[allow(deprecated, reason = "the old names are exported")]
-pub use crate::old_names::{MAX_SEALED_BYTES, seal};
 pub use body::*;
 pub use envelope::*;
 pub use history::*;

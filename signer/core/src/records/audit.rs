@@ -38,7 +38,7 @@ pub struct AuditEntry<'a> {
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 #[derive(IntoStaticStr, VariantNames)]
 #[strum(serialize_all = "snake_case")]
-#[expect(clippy::large_enum_variant, reason = "a box would change a released type")]
+#[expect(clippy::large_enum_variant, reason = "an entry is written at once, and never kept")]
 pub enum AuditFact<'a> {
     /// These rules are in force from now on.
     Policy {

@@ -8,7 +8,6 @@ use super::row::Family;
 ///
 /// If a read fails, the implementation must end the process. An empty result would mean that the row does not exist,
 /// and an event could be paid twice.
-#[doc(alias = "Database")]
 pub trait Journal: fmt::Debug + Send + Sync {
     /// The value under a key.
     fn get(&self, family: Family, key: &[u8]) -> Option<Vec<u8>>;

@@ -93,7 +93,6 @@ impl Records {
     }
 
     /// The previous policy with its file, if the owners have set a timelock. It may equal the newest policy.
-    #[doc(alias = "previous_policy")]
     pub fn baseline(&self) -> Option<(&PolicySignature, &str)> {
         self.baseline.as_ref().map(|baseline| (&baseline.signature, baseline.file.as_str()))
     }

@@ -13,7 +13,6 @@ pub(crate) const FIRST_VERSION: u8 = 4;
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 #[derive(Display, IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "snake_case")]
-#[doc(alias = "ColumnFamily")]
 pub enum Family {
     /// Records that exist once, for example the epoch, the halt and the quarantine.
     Meta,

@@ -6,7 +6,6 @@ use crate::{
 };
 
 /// The predicted outcome of a payment request that arrived now, according to this signer.
-#[doc(alias = "dry run")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Forecast {
     /// This signer would approve the payment at once.

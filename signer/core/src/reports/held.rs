@@ -22,7 +22,6 @@ pub struct AboveView {
 }
 
 /// A veto or freeze that is in force at this member.
-#[doc(alias("veto", "freeze"))]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]

@@ -33,7 +33,6 @@ pub struct StoredTransaction {
 }
 
 /// The database's record of a request that a final transaction has paid or voided.
-#[doc(alias = "tombstone")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StoredEnd {
     /// The transaction that paid or voided the request.

@@ -86,7 +86,6 @@ impl<R: Rules> Coordinator<R> {
     }
 
     /// The previous policy and its file, while a later policy waits for its timelock.
-    #[doc(alias = "previous policy")]
     pub fn baseline(&self) -> Option<(&PolicySignature, &str)> {
         let baseline = self.policy.previous.as_ref().filter(|baseline| baseline.next.is_some())?;
         Some((&baseline.signature, &baseline.file))

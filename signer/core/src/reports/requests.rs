@@ -11,7 +11,6 @@ use crate::{
 };
 
 /// The state of one payment request, as this signer sees it.
-#[doc(alias = "payment request")]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct SessionView {
     /// The request's event key. Clients get it when they send the request.

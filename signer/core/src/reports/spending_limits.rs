@@ -10,7 +10,6 @@ const MAX_DESTINATIONS: usize = 100;
 const NOBODY: Script = Script { version: 0, bytes: Vec::new() };
 
 /// The used and the remaining amount of one spending limit.
-#[doc(alias = "spending limit")]
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct BudgetView {
     /// The index of the limit in [`crate::Policy::volumes`].

@@ -104,18 +104,6 @@ pub enum Alarm {
         /// The newest entry that the log has now.
         has: u64,
     },
-    /// Other members report that the group paid before the date of this member's key. Only earlier releases raise this.
-    #[error(
-        "the date in this member's key file is too late: the members {:?} report that the group paid before \
-         DAA score {unread}",
-        Vec::from_iter(members.iter().map(|member| member.0))
-    )]
-    KeyDateTooLate {
-        /// The members that report the earlier payment.
-        members: Vec<MemberIndex>,
-        /// The DAA score up to which this member has not read the chain.
-        unread: u64,
-    },
 }
 
 impl Alarm {
@@ -138,7 +126,6 @@ impl Alarm {
             Self::OwnPromiseUnknown { .. } => None,
             // The fault is another member's. The group tolerates `max_faulty` faulty members.
             Self::Equivocation { .. } => None,
-            Self::KeyDateTooLate { .. } => None,
             // No approval or signature depends on an audit log.
             Self::LogCut { .. } | Self::OwnLogCut { .. } => None,
         }

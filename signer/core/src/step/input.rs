@@ -95,13 +95,6 @@ pub enum Input {
         /// The administrator's reason, which is never deleted.
         reason: String,
     },
-    /// Imports the paid and voided requests of the group's predecessor, or of this group, from a member's history.
-    PredecessorEnded {
-        /// One page of the requests.
-        ended: Vec<EndedEvent>,
-        /// The administrator's reason, which is never deleted.
-        reason: String,
-    },
     /// An administrator declares the predecessor's imported payment history complete up to a DAA score.
     PredecessorKnown {
         /// The DAA score.
@@ -216,7 +209,7 @@ pub enum Input {
     Ruling(crate::values::Ruling),
     /// An imported payment history shows that this group has moved to a successor, so this signer stops paying.
     Moved,
-    /// The same as [`Input::PredecessorEnded`], with amounts and recipients.
+    /// Imports the paid and voided requests of the group's predecessor, or of this group, from a member's history.
     PastEvents {
         /// One page of the requests.
         events: Vec<super::PastEvent>,

@@ -38,7 +38,6 @@ pub enum EvidenceFault {
 
 /// A payment request that this signer has verified. A running signer gets one only inside an `igra_events::ProvenEvent`
 /// (decision 29).
-#[doc(alias = "payment request")]
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct VerifiedEvent {
     /// The recipient, the amount and the event key.

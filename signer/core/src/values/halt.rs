@@ -44,7 +44,6 @@ pub enum HaltCause {
 }
 
 /// The record of an admin command that overrode a safeguard. It is never deleted.
-#[doc(alias = "admin command")]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 pub struct Intervention {
     /// When the command was received.

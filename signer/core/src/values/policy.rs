@@ -174,7 +174,6 @@ pub struct SourceRules {
 }
 
 /// A spending limit: how much may be paid within a window.
-#[doc(alias = "spending limit")]
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Volume {
     /// The time within which payments are added up.

@@ -15,7 +15,6 @@ pub const MAX_STOPS: usize = 256;
 pub const MAX_REASON_BYTES: usize = 256;
 
 /// A signed approval, veto or freeze.
-#[doc(alias("approval", "veto", "freeze"))]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, BorshDeserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Ruling {

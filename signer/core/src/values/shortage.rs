@@ -6,7 +6,6 @@ use igra_group::Sompi;
 use serde::Serialize;
 
 /// Why the group's UTXOs cannot pay a request now.
-#[doc(alias = "insufficient funds")]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case", tag = "cause")]
 #[non_exhaustive]

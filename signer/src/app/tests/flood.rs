@@ -58,7 +58,7 @@ async fn the_main_loop_handles_a_halt_first_then_payments_and_still_some_reads()
     let taken = started.arrivals.next(&mut VecDeque::new(), Instant::now()).await;
 
     let kinds = taken.iter().filter_map(|arrival| match arrival {
-        Arrival::Request(Request::Order { .. }) => Some(Priority::Halt),
+        Arrival::Request(Request::Command { .. }) => Some(Priority::Halt),
         Arrival::Request(Request::Submit { .. }) => Some(Priority::Payment),
         Arrival::Request(_) => Some(Priority::Read),
         Arrival::Input(_) | Arrival::Rules(_) => None,

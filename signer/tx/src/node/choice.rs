@@ -31,7 +31,6 @@ pub struct Tip {
 }
 
 /// Chooses the Kaspa node to use, from the results of successive surveys.
-#[doc(alias = "failover")]
 #[derive(Clone, Debug, Default)]
 pub struct Choice {
     rival: Option<Rival>,

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use igra_group::Sompi;
 use igra_tx::{
     ChainView, CheckError, Coin, Draft, FeeLimits, FeeRate, MAX_CHANGE, MAX_POOL, Masses, NARROW_CHANGE,
-    Outpoint, Proposal, Purpose, Terms, divide_change, divide_change_up_to, fee_rate, raise_fee,
+    Outpoint, Proposal, Purpose, Terms, divide_change, fee_rate, raise_fee,
 };
 
 use crate::fixture::{KAS, Keyed, LIMITS, check, draft, keyed, payment, recipient, view_of};
@@ -15,7 +15,7 @@ const ENOUGH: usize = 16;
 /// A payment of 1 KAS, from the coin that this event takes.
 fn divided(keyed: &Keyed, view: &ChainView, event: u8, limits: &FeeLimits) -> Proposal {
     let drafted = draft(&keyed.group, view, &[payment(event, KAS)], limits, &BTreeSet::new(), &[]).unwrap();
-    divide_change(&keyed.group, view, drafted, limits, ENOUGH)
+    divide_change(&keyed.group, view, drafted, limits, ENOUGH, igra_tx::NARROW_CHANGE)
 }
 
 fn amounts(proposal: &Proposal) -> Vec<u64> {
@@ -56,7 +56,7 @@ fn a_group_with_one_coin_comes_to_have_sixteen_and_no_more() {
             let due = [payment(1, KAS)];
             let from = view_of([coin.clone()]);
             let drafted = draft(&keyed.group, &from, &due, &LIMITS, &BTreeSet::new(), &[]).unwrap();
-            let proposal = divide_change(&keyed.group, &view, drafted, &LIMITS, ENOUGH);
+            let proposal = divide_change(&keyed.group, &view, drafted, &LIMITS, ENOUGH, igra_tx::NARROW_CHANGE);
             assert_eq!(check(&keyed.group, &view, &proposal, &due, &LIMITS), Ok(()));
             made_by(&keyed, &proposal).collect::<Vec<Coin>>()
         };
@@ -100,7 +100,7 @@ fn change_has_as_many_parts_as_the_caller_and_the_fee_limit_allow() {
     let (view, due) = (keyed.view(&[1_000 * KAS]), [payment(1, KAS)]);
     let up_to = |most: usize, limits: &FeeLimits| {
         let drafted = draft(&keyed.group, &view, &due, limits, &BTreeSet::new(), &[]).unwrap();
-        let proposal = divide_change_up_to(&keyed.group, &view, drafted, limits, MAX_POOL, most);
+        let proposal = divide_change(&keyed.group, &view, drafted, limits, MAX_POOL, most);
         assert_eq!(check(&keyed.group, &view, &proposal, &due, limits), Ok(()));
         proposal
     };
@@ -117,7 +117,7 @@ fn on_a_busy_network_more_parts_never_lower_the_fee_rate() {
     let up_to = |most: usize, limits: &FeeLimits| {
         let due = [payment(1, 100 * KAS)];
         let drafted = draft(&keyed.group, &view, &due, limits, &BTreeSet::new(), &[]).unwrap();
-        divide_change_up_to(&keyed.group, &view, drafted, limits, MAX_POOL, most)
+        divide_change(&keyed.group, &view, drafted, limits, MAX_POOL, most)
     };
     for parts in [1, 2, 7, 15, MAX_CHANGE] {
         let tight = FeeLimits { max: up_to(parts, &LIMITS).fee().unwrap(), ..LIMITS };
@@ -137,7 +137,7 @@ fn more_than_four_parts_add_no_costly_storage_mass() {
     for (kas, parts) in [(80, 4), (127, 5), (402, 16)] {
         let view = keyed.view(&[kas * KAS]);
         let drafted = draft(&keyed.group, &view, &[payment(1, KAS)], &LIMITS, &BTreeSet::new(), &[]).unwrap();
-        let proposal = divide_change_up_to(&keyed.group, &view, drafted, &LIMITS, MAX_POOL, MAX_CHANGE);
+        let proposal = divide_change(&keyed.group, &view, drafted, &LIMITS, MAX_POOL, MAX_CHANGE);
         assert_eq!(proposal.change(&keyed.group).len(), parts, "{kas} KAS");
     }
 }
@@ -147,7 +147,7 @@ fn a_consolidation_always_leaves_fewer_coins() {
     let keyed = keyed(2, 3);
     let view = keyed.view(&[1_000 * KAS; 8]);
     let drafted = igra_tx::draft(&keyed.group, &view, &Draft::new(Purpose::Consolidate, &LIMITS)).unwrap();
-    let mut proposal = divide_change_up_to(&keyed.group, &view, drafted, &LIMITS, MAX_POOL, MAX_CHANGE);
+    let mut proposal = divide_change(&keyed.group, &view, drafted, &LIMITS, MAX_POOL, MAX_CHANGE);
     assert_eq!(check(&keyed.group, &view, &proposal, &[], &LIMITS), Ok(()));
     proposal.outputs.push(proposal.outputs[1].clone());
     let refused = check(&keyed.group, &view, &proposal, &[], &LIMITS);
@@ -173,7 +173,7 @@ fn a_sweep_comes_home_in_parts_and_voids_and_migrations_do_not() {
     let purposes = [Purpose::Sweep(&all), Purpose::Void(&voided), Purpose::Migrate(&successor)];
     let outputs = purposes.map(|purpose| {
         let drafted = igra_tx::draft(&keyed.group, &view, &Draft::new(purpose, &LIMITS)).unwrap();
-        let proposal = divide_change(&keyed.group, &view, drafted, &LIMITS, ENOUGH);
+        let proposal = divide_change(&keyed.group, &view, drafted, &LIMITS, ENOUGH, igra_tx::NARROW_CHANGE);
         let terms = Terms { payments: &[], exit: None, successor: Some(&successor), limits: &LIMITS };
         assert_eq!(igra_tx::check(&keyed.group, &view, &proposal, &terms), Ok(()));
         proposal.outputs.len()

@@ -80,7 +80,7 @@ proptest! {
 
         let proposal = drafted(&keyed, &view, &payments);
         prop_assume!(proposal.is_ok());
-        let proposal = divide_change(&keyed.group, &view, proposal.unwrap(), &LIMITS, 16);
+        let proposal = divide_change(&keyed.group, &view, proposal.unwrap(), &LIMITS, 16, igra_tx::NARROW_CHANGE);
 
         prop_assert_eq!(check(&keyed.group, &view, &proposal, &payments, &LIMITS), Ok(()));
         let surplus = if proposal.change(&keyed.group).is_empty() { DUST } else { 0 };

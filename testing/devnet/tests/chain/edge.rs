@@ -40,7 +40,7 @@ impl Edge {
         let (sender, inputs) = mpsc::channel(64);
         let breaker = BreakerSettings { open_for: Duration::from_millis(200), ..BreakerSettings::default() };
         let metrics = ChainMetrics::default();
-        let chain = Chain::spawn_with(breaker, endpoints, group, beginning, sender, metrics);
+        let chain = Chain::spawn((endpoints, breaker), group, beginning, None, sender, metrics);
         Self::of(chain, inputs, cursor)
     }
 
@@ -49,7 +49,7 @@ impl Edge {
         let ((sender, inputs), cursor) = (mpsc::channel(64), Some(last.cursor));
         let (beginning, metrics) = (Beginning::at(cursor), ChainMetrics::default());
         let chain =
-            Chain::resume(endpoints, &owners.group, beginning, Some(last.cursor_daa), sender, metrics);
+            Chain::spawn((endpoints, BreakerSettings::default()), &owners.group, beginning, Some(last.cursor_daa), sender, metrics);
         Self::of(chain, inputs, cursor)
     }
 

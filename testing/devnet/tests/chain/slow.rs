@@ -97,7 +97,7 @@ async fn the_status_names_an_unreachable_node_also_while_its_breaker_is_open() {
     let breaker = BreakerSettings { opens_after: 1, open_for: Duration::from_secs(3_600), closes_after: 1 };
     let (sender, mut inputs) = tokio::sync::mpsc::channel(64);
     let endpoints = std::slice::from_ref(&url);
-    let chain = Chain::spawn_with(breaker, endpoints, &group, Beginning::at(None), sender, metrics);
+    let chain = Chain::spawn((endpoints, breaker), &group, Beginning::at(None), None, sender, metrics);
     while !matches!(inputs.recv().await.unwrap(), Input::NodeDown) {}
 
     let mut rounds = BTreeSet::new();

@@ -8,7 +8,6 @@ use crate::{
 
 /// How this signer would treat a payment request that arrived now.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[doc(alias = "admission")]
 pub enum Intake {
     /// The request would be stored.
     New,

@@ -15,8 +15,7 @@ impl<R: Rules> Facts<'_, R> {
         let payments = self.events.payments(events);
         let purpose = match self.exit_form_of_all(events).map(|form| form.lane) {
             None => Purpose::Pay(&payments),
-            Some(None) => Purpose::Exit(&payments),
-            Some(Some(lane)) => Purpose::ExitOn(lane, &payments),
+            Some(lane) => Purpose::Exit(lane, &payments),
         };
         self.draft(purpose, avoid, must_share)
     }

@@ -49,7 +49,7 @@ impl Chain {
                 let largest = self.largest_free(group, Sompi::ZERO, order.avoid).take(EXTREMES);
                 self.view_of(largest.chain(self.oldest_free(group, order.avoid)))
             }
-            Purpose::Pay(_) | Purpose::Exit(_) | Purpose::ExitOn(..) | Purpose::Void(_) | Purpose::Merge => {
+            Purpose::Pay(_) | Purpose::Exit(..) | Purpose::Void(_) | Purpose::Merge => {
                 let shared = order.must_share.iter().flat_map(|earlier| &earlier.inputs);
                 let anchors = shared.filter_map(|coin| self.view.coins.get(&coin.outpoint));
                 self.view_of(self.largest_free(group, Sompi::ZERO, order.avoid).take(EXTREMES).chain(anchors))
@@ -82,7 +82,7 @@ impl Chain {
         igra_tx::absorb_surplus(group, &self.view_of(older_half(sample)), payment, limits, avoid, 0)
     }
 
-    /// See [`igra_tx::divide_change_up_to`]. The result is the same for a wallet of any size.
+    /// See [`igra_tx::divide_change`]. The result is the same for a wallet of any size.
     pub(crate) fn divide_change(
         &self,
         group: &Group,
@@ -92,11 +92,11 @@ impl Chain {
         most: usize,
     ) -> Proposal {
         if !self.is_large() {
-            return igra_tx::divide_change_up_to(group, &self.view, draft, limits, target, most);
+            return igra_tx::divide_change(group, &self.view, draft, limits, target, most);
         }
         // The change is not divided if the wallet has half of the target number of UTXOs, apart from the inputs.
         let shortlist = self.view_of(self.largest(Sompi::ZERO).take(target / 2 + draft.inputs.len()));
-        igra_tx::divide_change_up_to(group, &shortlist, draft, limits, target, most)
+        igra_tx::divide_change(group, &shortlist, draft, limits, target, most)
     }
 
     /// See [`igra_tx::check`]. The check needs only the inputs, and the UTXOs at least as large as a change output.
@@ -120,7 +120,7 @@ impl Chain {
             return None;
         }
         let (event, total) = match order.purpose {
-            Purpose::Pay(payments) | Purpose::Exit(payments) | Purpose::ExitOn(_, payments) => {
+            Purpose::Pay(payments) | Purpose::Exit(_, payments) => {
                 let total = Sompi::checked_sum(payments.iter().map(|payment| payment.amount))?;
                 (payments.iter().map(|payment| payment.event).min()?, total)
             }
@@ -229,7 +229,7 @@ mod tests {
             prop_assert_eq!(outputs(chain.draft(&group, &consolidate)), outputs(whole(&consolidate)));
             let payment = whole(&order(Purpose::Pay(&small)))?;
             let divided =
-                igra_tx::divide_change_up_to(&group, &chain.view, payment.clone(), &limits, target, MAX_CHANGE);
+                igra_tx::divide_change(&group, &chain.view, payment.clone(), &limits, target, MAX_CHANGE);
             prop_assert_eq!(chain.divide_change(&group, payment, &limits, target, MAX_CHANGE), divided);
         }
 

@@ -5,7 +5,6 @@ use serde::{Serialize, Serializer};
 use crate::prelude::*;
 
 /// One approval of this signer, with its outcome.
-#[doc(alias = "signing record")]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct PromiseView {
