@@ -156,14 +156,13 @@ fn signing_writes_through_no_symbolic_link_on_the_drive() {
     let path = |file: &str| folder.path().join(file);
     fs::rename(path("rescue.json"), path("original.json")).unwrap();
     symlink("original.json", path("rescue.json")).unwrap();
-    symlink("beta.key", path("rescue.json.new")).unwrap();
 
     igra(&folder, &format!("{SIGN} --key beta.key")).unwrap();
 
     assert_eq!(fs::read_to_string(path("beta.key")).unwrap(), "02".repeat(32));
     assert_eq!(fs::read_to_string(path("original.json")).unwrap(), RESCUE);
     assert_eq!(SigningFile::parse(read(&folder).as_bytes()).unwrap().lacks(), 0);
-    assert!(!path("rescue.json.new").is_symlink() && !path("rescue.json").is_symlink());
+    assert!(!path("rescue.json").is_symlink());
     assert_eq!(fs::read_dir(folder.path()).unwrap().count(), 3);
 }
 

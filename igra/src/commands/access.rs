@@ -8,7 +8,7 @@ mod revoke;
 
 use anyhow::{Context, Result, ensure};
 use clap::{Args, Subcommand, ValueEnum};
-use igra_config::{Role, TokenEntry, TokenHash, text::visible};
+use igra_config::{Role, TokenEntry, TokenHash, text::table};
 use igra_keys::new_token;
 use serde_json::json;
 
@@ -162,11 +162,11 @@ fn list(entries: &[TokenEntry], output: Output) {
     if output == Output::Json {
         return println!("{}", json!({"tokens": entries}));
     }
-    for TokenEntry { name, member, roles, .. } in entries {
-        let roles = Vec::from_iter(roles.iter().map(|role| role.as_str())).join(", ");
+    let row = |TokenEntry { name, member, roles, .. }: &TokenEntry| {
         let at = member.as_ref().map(|member| format!(" at {member}")).unwrap_or_default();
-        println!("{}", visible(&format!("{name:<20} {roles}{at}")));
-    }
+        [name.clone(), Vec::from_iter(roles.iter().map(|role| role.as_str())).join(", ") + &at]
+    };
+    print!("{}", table(entries.iter().map(row)));
 }
 
 impl From<MayDo> for Role {

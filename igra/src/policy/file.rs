@@ -122,6 +122,11 @@ pub fn write_like(original: &Path, file: &Path, signed: &SignedPolicy, resource:
 
 /// Keeps the byte order mark of the `original` content.
 pub(super) fn write_text(file: &Path, text: &str, original: &[u8]) -> Result<()> {
+    ensure!(
+        text::unicode(original).is_some(),
+        "{} is not UTF-8, so a change would damage its comments: save it as UTF-8",
+        file.display()
+    );
     let mark = if original.starts_with(BYTE_ORDER_MARK.as_bytes()) { BYTE_ORDER_MARK } else { "" };
     crate::file::replace(file, format!("{mark}{text}").as_bytes())
 }

@@ -58,10 +58,7 @@ pub fn by_text(texts: impl IntoIterator<Item = (String, String)>) -> Vec<(String
 
 /// A text as one argument of an advised command.
 pub fn shell_word(text: &str) -> String {
-    match text.chars().all(|letter| letter.is_ascii_alphanumeric() || "-_./:".contains(letter)) {
-        true => text.to_owned(),
-        false => format!("'{}'", text.replace('\'', r"'\''")),
-    }
+    shlex::Quoter::new().allow_nul(true).quote(text).unwrap_or_default().into_owned()
 }
 
 /// The present time in seconds since 1970.

@@ -394,7 +394,7 @@ mod tests {
     }
 
     fn with_vault(group: &mut Value) {
-        let vault = VaultSettings::new("https://vault:8200", "-----BEGIN CERTIFICATE-----", "alpha", "alpha");
+        let vault = VaultSettings::new("https://vault:8200", "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n", "alpha", "alpha");
         group["spec"]["members"][0]["local"]["vault"] = json!(vault);
     }
 

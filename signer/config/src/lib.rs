@@ -42,6 +42,7 @@ mod cidr;
 mod config;
 pub mod defaults;
 mod error;
+pub mod file;
 pub mod health;
 mod hex_bytes;
 mod host_port;

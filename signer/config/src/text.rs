@@ -1,29 +1,41 @@
-//! Decodes text in the encodings in which people save it, and escapes user-supplied text for a terminal.
+//! Decodes users' text, and prepares it for a terminal.
 
-use std::{borrow::Cow, fmt::Display};
+use std::{borrow::Cow, fmt::Display, io::Write};
 
-use encoding_rs::{Encoding, UTF_8, UTF_16BE, UTF_16LE, WINDOWS_1252};
+use encoding_rs::UTF_8;
+use tabwriter::TabWriter;
 
-/// Reads UTF-8 or UTF-16, with or without a byte order mark. `None` if the bytes are neither.
-pub fn unicode(bytes: &[u8]) -> Option<Cow<'_, str>> {
-    let (encoding, rest) = match (Encoding::for_bom(bytes), bytes) {
-        (Some((encoding, length)), _) => (encoding, &bytes[length..]),
-        // Each of our files begins with ASCII, which has a zero byte in UTF-16.
-        (None, [1..=127, 0, ..]) => (UTF_16LE, bytes),
-        (None, [0, 1..=127, ..]) => (UTF_16BE, bytes),
-        (None, _) => (UTF_8, bytes),
-    };
-    encoding.decode_without_bom_handling_and_without_replacement(rest)
-}
+/// What [`decode`] puts in the place of invalid bytes.
+pub const REPLACEMENT: char = char::REPLACEMENT_CHARACTER;
 
-/// Reads what Windows in Western Europe and America calls ANSI. All bytes are valid in it, so try [`unicode`] first.
-pub fn windows(bytes: &[u8]) -> Cow<'_, str> {
-    WINDOWS_1252.decode_without_bom_handling(bytes).0
-}
-
-/// Reads [`unicode`], or else [`windows`].
+/// Reads UTF-8, or UTF-16 with a byte order mark.
 pub fn decode(bytes: &[u8]) -> Cow<'_, str> {
-    unicode(bytes).unwrap_or_else(|| windows(bytes))
+    UTF_8.decode(bytes).0
+}
+
+/// Like [`decode`], but `None` if any bytes are invalid.
+pub fn unicode(bytes: &[u8]) -> Option<Cow<'_, str>> {
+    let (text, _, has_errors) = UTF_8.decode(bytes);
+    (!has_errors).then_some(text)
+}
+
+/// The certificates in a PEM text, without its private keys. Empty if the text is not PEM.
+pub fn certificates(text: &str) -> String {
+    let mut blocks = pem::parse_many(text).unwrap_or_default();
+    blocks.retain(|block| block.tag() == "CERTIFICATE");
+    let config = pem::EncodeConfig::new().set_line_ending(pem::LineEnding::LF);
+    blocks.iter().map(|block| pem::encode_config(block, config)).collect()
+}
+
+/// Aligns the cells in columns, and escapes them.
+pub fn table(rows: impl IntoIterator<Item: IntoIterator<Item: AsRef<str>>>) -> String {
+    let mut table = TabWriter::new(Vec::new()).minwidth(0);
+    for row in rows {
+        let cells = Vec::from_iter(row.into_iter().map(|cell| visible(cell.as_ref())));
+        writeln!(table, "{}", cells.join("\t")).expect("a vector takes all bytes");
+    }
+    let aligned = table.into_inner().expect("a vector takes all bytes");
+    decode(&aligned).lines().flat_map(|line| [line.trim_end(), "\n"]).collect()
 }
 
 /// Escapes all characters that could forge a line, move the cursor or reverse the text around them.
@@ -67,13 +79,19 @@ mod tests {
     #[test]
     fn each_encoding_gives_the_same_text() {
         let text = "memo: Müller €";
-        for marked in [text.to_owned(), format!("\u{feff}{text}")] {
-            assert_eq!(decode(marked.as_bytes()), text);
-            assert_eq!(decode(&Vec::from_iter(marked.encode_utf16().flat_map(u16::to_le_bytes))), text);
-            assert_eq!(decode(&Vec::from_iter(marked.encode_utf16().flat_map(u16::to_be_bytes))), text);
-        }
-        assert_eq!(decode(b"memo: M\xfcller \x80"), text);
-        assert_eq!(unicode(b"memo: M\xfcller"), None);
+        let marked = format!("\u{feff}{text}");
+        assert_eq!([decode(text.as_bytes()), decode(marked.as_bytes())], [text; 2]);
+        assert_eq!(decode(&Vec::from_iter(marked.encode_utf16().flat_map(u16::to_le_bytes))), text);
+        assert_eq!(decode(&Vec::from_iter(marked.encode_utf16().flat_map(u16::to_be_bytes))), text);
+        assert_eq!(decode(b"M\xfcller"), "M\u{fffd}ller");
+        assert_eq!(unicode(b"M\xfcller"), None);
+    }
+
+    #[test]
+    fn columns_are_as_wide_as_their_longest_cell_and_nothing_trails() {
+        let rows = [["A", "LONG"], ["müller", "x\ty"], ["成功", ""]];
+
+        assert_eq!(table(rows), "A       LONG\nmüller  x\\ty\n成功\n");
     }
 
     #[test]

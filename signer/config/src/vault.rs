@@ -62,7 +62,7 @@ impl VaultSettings {
         if ca.contains("PRIVATE KEY") {
             return fail("ca", "contains a private key: keep only the CA's certificate");
         }
-        if !ca.contains("-----BEGIN CERTIFICATE-----") {
+        if crate::text::certificates(ca).is_empty() {
             return fail("ca", "must be the text of a PEM certificate, not a file name or base64");
         }
         let rule = "letters, digits, '_', '.' or '-', and start with a letter or digit";

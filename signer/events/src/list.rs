@@ -181,8 +181,8 @@ pub enum ListError {
          a semicolon or a tab"
     )]
     BlankSeparator(usize),
-    /// The headers are needed, but are in an encoding that the reader does not know, such as Windows-1251.
-    #[error("{}", encoding::UNKNOWN)]
+    /// The header or a title is in another encoding, such as Windows-1252.
+    #[error("the header cannot be read, because the file {}", encoding::SAVE)]
     UnknownEncoding,
 }
 
@@ -194,14 +194,9 @@ pub fn read(
     options: &Options,
     choice: &Choice,
 ) -> Result<Reading, ListError> {
-    let (text, is_unicode) = encoding::decode(content)?;
-    let is_garbled = |text: &str| !is_unicode && encoding::looks_garbled(text);
-    let mut notes = Vec::from_iter((!is_unicode).then(|| encoding::ASSUMED.to_owned()));
-    let head = Head::find(&text, choice.amount_column.as_deref())?;
-    let mut columns = Columns::below(&head, choice).map_err(|error| {
-        let needs_names = matches!(error, ListError::UnknownAmount(_) | ListError::UnknownColumn { .. });
-        if needs_names && is_garbled(&head.names.join(" ")) { ListError::UnknownEncoding } else { error }
-    })?;
+    let (text, mut notes) = (encoding::decode(content)?, Vec::new());
+    let head = encoding::check_head(&text, Head::find(&text, choice.amount_column.as_deref()))?;
+    let mut columns = Columns::below(&head, choice)?;
     let other_columns = settle_ids(&head, &mut columns, options, choice, &mut notes)?;
     notes.extend(
         head.titles()
@@ -220,7 +215,7 @@ pub fn read(
         if choice.address_column.is_none() {
             columns.check_one_address(&head, &row)?;
         }
-        let (number, mut request) = (row.number, reader.request(&row));
+        let (number, request) = (row.number, reader.request(&row));
         if request.is_ok() || address::is_in(row.text) {
             overview.add(&row, &columns);
             let others = other_columns.iter().filter_map(|at| ids::id_in(&row, *at));
@@ -233,9 +228,6 @@ pub fn read(
             );
             continue;
         } else {
-            if is_garbled(row.text) {
-                request = Err(format!("the line has no address, and {}", encoding::UNKNOWN));
-            }
             below.push(row);
         }
         lines.push(Line { number, request });

@@ -44,9 +44,8 @@ pub enum Fault {
 }
 
 impl<'a> Calls<'a> {
-    /// Reads a body, with or without a byte order mark. It never fails: each mistake becomes a [`Fault`] in `calls`.
+    /// Reads a body. It never fails: each mistake becomes a [`Fault`] in `calls`.
     pub fn parse(body: &'a [u8]) -> Self {
-        let body = body.strip_prefix("\u{feff}".as_bytes()).unwrap_or(body);
         let single = |call| Self { is_batch: false, calls: vec![call] };
         let Ok(whole) = serde_json::from_slice::<&RawValue>(body) else { return single(Err(Fault::NotJson)) };
         let Ok(batch) = serde_json::from_str::<Vec<&RawValue>>(whole.get()) else {

@@ -103,8 +103,6 @@ impl OfBridge {
 
 /// The JSON of each submission in a file, which has one or a list of them.
 pub fn split_file(content: &[u8]) -> Result<Vec<&str>, FileError> {
-    // Programs on Windows often begin a file with a byte order mark.
-    let content = content.strip_prefix("\u{feff}".as_bytes()).unwrap_or(content);
     let whole: &RawValue = serde_json::from_slice(content).map_err(|error| match error.is_eof() {
         true => FileError::Unfinished,
         false => FileError::Malformed { line: error.line(), column: error.column() },

@@ -8,6 +8,7 @@ use std::{
 };
 
 use chacha20poly1305::{XChaCha20Poly1305, XNonce, aead::Aead};
+use igra_config::file::{PRIVATE, sync_directory_of};
 use igra_group::Network;
 use rand::{RngCore, rngs::OsRng};
 use serde::{Deserialize, Serialize};
@@ -233,7 +234,7 @@ impl Backup {
     /// Writes a new file that only its owner may read, and returns once the disk has it.
     pub fn write_new(&self, file: &Path) -> Result<(), BackupError> {
         let failed = |source| BackupError::Write { file: file.to_owned(), source };
-        let mut opened = match OpenOptions::new().write(true).create_new(true).mode(0o600).open(file) {
+        let mut opened = match OpenOptions::new().write(true).create_new(true).mode(PRIVATE).open(file) {
             Ok(opened) => opened,
             Err(error) if error.kind() == ErrorKind::AlreadyExists => {
                 return Err(BackupError::Exists(file.to_owned()));
@@ -241,7 +242,7 @@ impl Backup {
             Err(error) => return Err(failed(error)),
         };
         let written = opened.write_all(self.text().as_bytes()).and_then(|()| opened.sync_all());
-        written.and_then(|()| sync_folder_of(file)).map_err(|error| {
+        written.and_then(|()| sync_directory_of(file)).map_err(|error| {
             // Nobody uses these keys yet, and a partial file would block the next attempt.
             let _ = fs::remove_file(file);
             failed(error)
@@ -287,10 +288,8 @@ impl Backup {
     }
 
     fn replace(&self, file: &Path) -> Result<(), BackupError> {
-        let next = file.with_extension(format!("{:08x}", OsRng.next_u32()));
-        self.write_new(&next)?;
-        fs::rename(&next, file)
-            .and_then(|()| sync_folder_of(file))
+        igra_config::file::replace(file, self.text().as_bytes(), PRIVATE)
+            .map(drop)
             .map_err(|source| BackupError::Write { file: file.to_owned(), source })
     }
 
@@ -370,11 +369,6 @@ impl Derivation {
 }
 
 /// A new file survives a crash only when its entry in the folder is on the disk as well.
-fn sync_folder_of(file: &Path) -> io::Result<()> {
-    let folder = file.parent().filter(|folder| !folder.as_os_str().is_empty()).unwrap_or(Path::new("."));
-    File::open(folder)?.sync_all()
-}
-
 fn place(line: &Option<usize>) -> String {
     line.map(|line| format!(" (line {line})")).unwrap_or_default()
 }

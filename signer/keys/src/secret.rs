@@ -8,6 +8,7 @@ use std::{
     time::SystemTime,
 };
 
+use igra_config::file::{PRIVATE, begin, finish};
 use igra_core::UnixSeconds;
 use igra_group::{Digest, Network};
 use rand::{RngCore, rngs::OsRng};
@@ -141,24 +142,22 @@ impl Secret {
             _ => KeyError::Write { file: file.to_owned(), source },
         };
         let mut opened =
-            OpenOptions::new().write(true).create_new(true).mode(0o600).open(file).map_err(failed)?;
+            OpenOptions::new().write(true).create_new(true).mode(PRIVATE).open(file).map_err(failed)?;
         opened.write_all(text.as_bytes()).and_then(|()| opened.sync_all()).map_err(failed)
     }
 
     /// Replaces a key file in one step, so that an interruption leaves the old file or the new one. A link is followed,
     /// and the file keeps its owner and its readers. Nobody may write it, so that no setting can make a signer overwrite it.
     pub fn replace(&self, file: &Path, password: Option<&str>) -> Result<(), KeyError> {
-        let failed = |source| KeyError::Write { file: file.to_owned(), source };
-        let file = fs::canonicalize(file).map_err(failed)?;
-        let (old, next) = (fs::metadata(&file).map_err(failed)?, file.with_added_extension("new"));
-        // An interrupted run leaves this file behind. If it cannot be removed, writing says so.
-        let _ = fs::remove_file(&next);
-        self.write_with(&next, password)?;
-        chown(&next, Some(old.uid()), Some(old.gid()))
-            .and_then(|()| fs::set_permissions(&next, fs::Permissions::from_mode(old.mode() & 0o444)))
-            .and_then(|()| fs::rename(&next, &file))
-            .and_then(|()| File::open(file.parent().unwrap_or(&file))?.sync_all())
-            .map_err(failed)
+        let replace = || {
+            let file = fs::canonicalize(file)?;
+            let (old, mut unfinished) = (fs::metadata(&file)?, begin(&file, PRIVATE)?);
+            unfinished.write_all(self.text_with(password).as_bytes())?;
+            chown(&unfinished, Some(old.uid()), Some(old.gid()))?;
+            fs::set_permissions(&unfinished, fs::Permissions::from_mode(old.mode() & 0o444))?;
+            finish(unfinished, &file).map(drop)
+        };
+        replace().map_err(|source| KeyError::Write { file: file.to_owned(), source })
     }
 
     /// The text of its key file, encrypted if there is a password.
@@ -242,19 +241,18 @@ mod tests {
     fn a_pin_replaces_the_file_behind_a_link_and_changes_nothing_else() {
         for password in [None, Some("right")] {
             let (folder, secret) = (tempfile::tempdir().unwrap(), Secret::generate(Network::Testnet10));
-            let [file, link, left] =
-                ["signing.key", "link", "signing.key.new"].map(|name| folder.path().join(name));
+            let [file, link] =
+                ["signing.key", "link"].map(|name| folder.path().join(name));
             secret.write_with(&file, password).unwrap();
             fs::set_permissions(&file, fs::Permissions::from_mode(0o640)).unwrap();
             std::os::unix::fs::symlink(&file, &link).unwrap();
-            fs::write(&left, "from an interrupted run").unwrap();
             let expected = format!("{}owners {}\n", *secret.text(), "07".repeat(32));
 
             secret.pinned(Digest([7; 32])).replace(&link, password).unwrap();
 
             let read = Secret::read_with(&file, password).ok().unwrap();
             assert!(*read.text() == expected && read.owners() == Some(Digest([7; 32])));
-            assert_eq!((fs::metadata(&file).unwrap().mode() & 0o777, left.exists()), (0o440, false));
+            assert_eq!(fs::metadata(&file).unwrap().mode() & 0o777, 0o440);
         }
     }
 

@@ -137,7 +137,8 @@ impl Files {
         written.map_err(|source| FilesError::Write { dir: dir(), source })
     }
 
-    /// Records the last written entry in the file `LAST_LINE`. The entry's line must already be synced.
+    /// Records the last written entry in the file `LAST_LINE`. The entry's line must already be synced. This file is
+    /// only a hint, so it is not worth two more syncs for each page.
     fn remember(&self) -> io::Result<()> {
         let entry = self.next - 1;
         let Some(value) = self.journal.get(Family::Audit, &AuditEntry::key(entry)) else { return Ok(()) };

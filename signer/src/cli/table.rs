@@ -6,9 +6,8 @@ use std::{
 };
 
 use anyhow::Context;
+use igra_config::text::table;
 use serde::Serialize;
-
-use crate::audit::visible;
 
 /// Rows under a head, each column as wide as its longest text.
 pub struct Table {
@@ -22,31 +21,19 @@ impl Table {
 
     /// Adds a row. It must have as many texts as the head.
     pub fn row<const N: usize>(&mut self, texts: [String; N]) {
-        self.rows.push(texts.map(|text| visible(&text)).to_vec());
+        self.rows.push(texts.to_vec());
     }
 }
 
 impl fmt::Display for Table {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let columns = self.rows.first().map_or(0, Vec::len);
-        let length =
-            |row: &Vec<String>, column: usize| row.get(column).map_or(0, |text| text.chars().count());
-        let widths: Vec<usize> = (0..columns)
-            .map(|column| self.rows.iter().map(|row| length(row, column)).max().unwrap_or(0))
-            .collect();
-        for row in &self.rows {
-            let cells = row.iter().zip(&widths).map(|(text, width)| format!("{text:width$}"));
-            writeln!(f, "{}", cells.collect::<Vec<_>>().join("  ").trim_end())?;
-        }
-        Ok(())
+        f.write_str(&table(&self.rows))
     }
 }
 
 /// A list of names and values. Empty values are left out.
 pub fn list(facts: &[(&str, String)]) -> String {
-    let shown = || facts.iter().filter(|(_, text)| !text.is_empty());
-    let width = shown().map(|(name, _)| name.chars().count()).max().unwrap_or(0);
-    shown().map(|(name, text)| format!("{name:width$}  {}\n", visible(text))).collect()
+    table(facts.iter().filter(|(_, text)| !text.is_empty()).map(|(name, text)| [*name, text]))
 }
 
 /// Prints a text. It is not an error if the reader closes the output early, as `head` does.
@@ -74,13 +61,6 @@ pub fn or_empty(value: Option<impl ToString>) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn columns_are_as_wide_as_their_longest_text_and_nothing_trails() {
-        let mut table = Table::new(["A", "LONG"]);
-        table.row(["müller".to_owned(), "x".to_owned()]);
-        assert_eq!(table.to_string(), "A       LONG\nmüller  x\n");
-    }
 
     #[test]
     fn empty_facts_are_left_out() {

@@ -103,9 +103,8 @@ fn add(entry: &TokenEntry, file: &Path) -> anyhow::Result<()> {
         });
         return Err(cause.context("the token was not added"));
     }
-    let unfinished = file.with_extension("unfinished");
-    fs::write(&unfinished, longer)
-        .and_then(|()| fs::rename(&unfinished, file))
+    igra_config::file::replace(file, longer.as_bytes(), igra_config::file::PUBLIC)
+        .map(drop)
         .with_context(|| format!("could not write {}", file.display()))
 }
 

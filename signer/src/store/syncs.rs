@@ -103,13 +103,7 @@ fn decode(bytes: &[u8]) -> Option<u64> {
 
 /// Makes or replaces a file. It is on the disk when this returns, and a crash leaves the old file or the new one.
 pub(super) fn create(dir: &Path, name: &str, bytes: &[u8]) -> Result<File, StoreError> {
-    let (path, unfinished) = (dir.join(name), dir.join(format!("{name}.new")));
-    let created = File::create(&unfinished).and_then(|file| {
-        file.write_all_at(bytes, 0)?;
-        file.sync_all()?;
-        fs::rename(&unfinished, &path)?;
-        File::open(dir)?.sync_all()?;
-        Ok(file)
-    });
+    let path = dir.join(name);
+    let created = igra_config::file::replace(&path, bytes, igra_config::file::PUBLIC);
     created.map_err(|source| StoreError::Note { file: path, source })
 }

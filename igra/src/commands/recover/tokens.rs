@@ -2,7 +2,7 @@
 
 use anyhow::{Context, Result};
 use igra_api::AcceptedToken;
-use igra_config::text::visible;
+use igra_config::text::table;
 use igra_crds::role::Role;
 use kube::ResourceExt;
 
@@ -36,10 +36,11 @@ pub async fn to_restore(
     tokens.retain(|token| !wants_none && Role::of_object(&group.name_any(), &token.name).is_none());
     if !tokens.is_empty() {
         eprintln!("These API tokens were valid at {}:", time(saved.about.time));
-        for AcceptedToken { name, member, roles, .. } in &tokens {
+        let row = |AcceptedToken { name, member, roles, .. }: &AcceptedToken| {
             let at = member.as_ref().map(|member| format!(" at {member}")).unwrap_or_default();
-            eprintln!("  {}", visible(&format!("{name:<20} {}{at}", roles.join(", "))));
-        }
+            [format!("  {name}"), roles.join(", ") + &at]
+        };
+        eprint!("{}", table(tokens.iter().map(row)));
         eprintln!("To remove one again, run `igra access revoke NAME` while the members are still halted.");
         confirm::ask("Restore these tokens?", yes).context("to restore none, add --without-tokens")?;
     }

@@ -3,6 +3,7 @@
 use igra_group::Sompi;
 use igra_scripts::reserve::{DAA_PER_SECOND, Reserve};
 use igra_tx::Coin;
+use k8s_openapi::jiff::{Span, SpanRound, Unit};
 use serde_json::{Value, json};
 
 use crate::offline::summary;
@@ -53,11 +54,9 @@ pub fn when(daa_score: u64, now: u64) -> String {
 
 /// The time that so many DAA scores take, in days at most, because months have no fixed length.
 pub fn span(daa_scores: u64) -> String {
-    let seconds = daa_scores.div_ceil(DAA_PER_SECOND);
-    let parts =
-        [(seconds / 86_400, 'd'), (seconds / 3_600 % 24, 'h'), (seconds / 60 % 60, 'm'), (seconds % 60, 's')];
-    Vec::from_iter(parts.iter().filter(|(count, _)| *count > 0).map(|(count, unit)| format!("{count}{unit}")))
-        .join(" ")
+    let in_days = SpanRound::new().largest(Unit::Day).days_are_24_hours();
+    let seconds = Span::new().try_seconds(daa_scores.div_ceil(DAA_PER_SECOND).cast_signed());
+    seconds.and_then(|it| it.round(in_days)).map_or("millennia".to_owned(), |span| format!("{span:#}"))
 }
 
 #[cfg(test)]

@@ -20,10 +20,10 @@ pub fn read(file: &Path, source: &str, network: Network, options: &Options) -> R
     let content = content(file)?;
     if !workbook::is_one(&content) {
         ensure!(options.sheet.is_none(), "it is not an .xlsx workbook, so omit --sheet");
-        return Ok(list::read_fully(&content, source, network, &form, &choice)?);
+        return Ok(list::read(&content, source, network, &form, &choice)?);
     }
     let (text, sheets) = workbook::read(&content, options.sheet.as_deref(), &choice)?;
-    let mut reading = list::read_fully(text.as_bytes(), source, network, &form, &choice)?;
+    let mut reading = list::read(text.as_bytes(), source, network, &form, &choice)?;
     reading.overview.insert(0, sheets);
     Ok(reading)
 }

@@ -7,7 +7,7 @@ use std::{
 };
 
 use anyhow::{Context, Result, ensure};
-use igra_config::text::decode;
+use igra_config::text::{REPLACEMENT, decode};
 use igra_core::SessionState;
 use igra_events::{
     Request,
@@ -152,7 +152,7 @@ impl Results {
             return Ok(());
         }
         let Request { recipient, amount, memo, .. } = &payment.request;
-        if fate.address != *recipient || fate.sompi() != Some(*amount) || as_text(&fate.memo) != as_text(memo)
+        if fate.address != *recipient || fate.sompi() != Some(*amount) || !fate.has_memo(memo)
         {
             payment.recorded = Recorded::OtherPayment;
             return Ok(());
@@ -174,6 +174,12 @@ impl Fate {
 
     pub fn sompi(&self) -> Option<Sompi> {
         sompi(&self.amount)
+    }
+
+    /// Excel's plain CSV keeps only the ASCII characters readable.
+    fn has_memo(&self, memo: &str) -> bool {
+        let is_kept = |letter: &char| letter.is_ascii() || !self.memo.contains(REPLACEMENT);
+        as_text(&self.memo).chars().filter(is_kept).eq(as_text(memo).chars().filter(is_kept))
     }
 
     fn new(

@@ -174,7 +174,7 @@ impl<'a> Draft<'a> {
     }
 
     fn s3(&mut self, spec: &S3Spec) {
-        if spec.ca.as_ref().is_some_and(|ca| !ca.contains("-----BEGIN CERTIFICATE-----")) {
+        if spec.ca.as_ref().is_some_and(|ca| igra_config::text::certificates(ca).is_empty()) {
             let what = "must be the text of a PEM certificate, not a file name or base64";
             self.problems.spec(format!("spec.{}.s3.ca", self.companion.role), what);
         }

@@ -1,38 +1,46 @@
-//! Turns the bytes of a list into text.
+//! Turns the bytes of a list into text. A character that cannot be decoded is harmless only in an ignored column.
 
 use std::borrow::Cow;
 
-use igra_config::text;
+use igra_config::text::{self, REPLACEMENT};
 
-use super::{ListError, MAX_BYTES, MAX_LINES, table};
+use super::{Columns, ListError, MAX_BYTES, MAX_LINES, head::Head, labels::label, status, table, units};
 
-pub(super) const ASSUMED: &str = "the file is not Unicode, so it is read as Windows-1252";
-pub(super) const UNKNOWN: &str =
-    "the text cannot be read, because the file is neither Unicode nor Windows-1252: save it as \"CSV UTF-8\"";
+pub(super) const SAVE: &str = "is not UTF-8: save it as \"CSV UTF-8\"";
 
-/// Returns the text, and whether the file is Unicode.
-pub(super) fn decode(content: &[u8]) -> Result<(Cow<'_, str>, bool), ListError> {
+pub(super) fn decode(content: &[u8]) -> Result<Cow<'_, str>, ListError> {
     if content.len() > MAX_BYTES {
         return Err(ListError::TooLong);
     }
-    if content.starts_with(b"PK\x03\x04")
-        || content.starts_with(b"\xd0\xcf\x11\xe0")
-        || content.starts_with(b"\xff\xfe\0\0")
-    {
+    let text = table::with_plain_line_ends(text::decode(content));
+    if text.contains('\0') {
         return Err(ListError::Encoding);
     }
-    let unicode = text::unicode(content);
-    let is_unicode = unicode.is_some();
-    let text = table::with_plain_line_ends(unicode.unwrap_or_else(|| text::windows(content)));
     if text.lines().nth(MAX_LINES).is_some() {
         return Err(ListError::TooLong);
     }
-    Ok((text, is_unicode))
+    Ok(text)
 }
 
-/// Whether a text that was read as Windows-1252 is in another script. Western words do not have three special letters in a
-/// row.
-pub(super) fn looks_garbled(text: &str) -> bool {
-    text.split(|letter: char| letter.is_ascii() || letter.is_whitespace())
-        .any(|run| run.chars().nth(2).is_some())
+/// A header or a title could name another currency, or a status column.
+pub(super) fn check_head<'a>(text: &str, head: Result<Head<'a>, ListError>) -> Result<Head<'a>, ListError> {
+    let is_damaged = match &head {
+        Ok(head) => {
+            head.names.iter().any(|name| name.contains(REPLACEMENT))
+                || head.titles().any(|title| title.text.contains(REPLACEMENT))
+        }
+        Err(_) => text.contains(REPLACEMENT),
+    };
+    if is_damaged { Err(ListError::UnknownEncoding) } else { head }
+}
+
+pub(super) fn check_row(head: &Head<'_>, columns: &Columns, row: &table::Row<'_>) -> Result<(), String> {
+    let is_ignored = |at: usize| {
+        let name = head.name(at);
+        columns.unused().any(|it| it == at) && !units::is_currency_column(name) && !status::is_column(name)
+    };
+    match (0..columns.width).find(|at| row.field(*at).contains(REPLACEMENT) && !is_ignored(*at)) {
+        Some(at) => Err(format!("the column {} has a character that cannot be read, because the file {SAVE}", label(head, at))),
+        None => Ok(()),
+    }
 }

@@ -6,7 +6,7 @@ use igra_config::text;
 use igra_group::{Network, Sompi};
 
 use super::{
-    Amount, Columns, DecimalMark, Line, Options, address, amount, column_names, head::Head, ids, quoted,
+    Amount, Columns, DecimalMark, Line, Options, address, amount, column_names, encoding, head::Head, ids, quoted,
     table::Row, units,
 };
 use crate::Request;
@@ -80,6 +80,7 @@ impl<'a> Reader<'a> {
     }
 
     pub fn request(&mut self, row: &Row<'_>) -> Result<Request, String> {
+        encoding::check_row(self.head, &self.columns, row)?;
         self.check_shape(row)?;
         if row.field(self.columns.address).is_empty() {
             return Err(

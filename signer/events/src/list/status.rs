@@ -28,7 +28,7 @@ const PAID_WORDS: &str = "paid completed complete sent done settled processed su
 /// Why a line must not become a new payment, by the number of the line.
 pub(super) fn objections(head: &Head<'_>, columns: &Columns) -> BTreeMap<usize, String> {
     let mut found = BTreeMap::new();
-    for at in columns.unused().filter(|at| words::has(head.name(*at), HEADERS)).take(MAX_COLUMNS) {
+    for at in columns.unused().filter(|at| is_column(head.name(*at))).take(MAX_COLUMNS) {
         let column = label(head, at);
         // Some programs mark a whole batch as paid when they export it.
         let tells_paid_from_open =
@@ -52,6 +52,10 @@ pub(super) fn objections(head: &Head<'_>, columns: &Columns) -> BTreeMap<usize, 
         }
     }
     found
+}
+
+pub(super) fn is_column(name: &str) -> bool {
+    words::has(name, HEADERS)
 }
 
 fn is_about_payment(name: &str) -> bool {

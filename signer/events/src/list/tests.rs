@@ -31,10 +31,9 @@ fn ordinary_files_give_the_payments_of_the_clean_one() {
     ] {
         assert_eq!(requests(text.as_bytes()), clean, "{text:?}");
     }
-    assert_eq!(requests(b"id,address,amount,memo\r\na,@,1250.5,M\xfcller\r\nb,@,3,\r\n"), clean);
     let wide = format!("\u{feff}{}", CLEAN.replace('@', &to(3)).replace(',', "\t"));
     let wide = Vec::from_iter(wide.encode_utf16().flat_map(u16::to_le_bytes));
-    let lines = read(&wide, "desk", Network::Simnet).unwrap();
+    let lines = read(&wide, "desk", Network::Simnet, &Options::default(), &Choice::default()).unwrap().list.lines;
     assert_eq!(Vec::from_iter(lines.into_iter().map(|line| line.request.unwrap())), clean);
 }
 
@@ -43,12 +42,32 @@ fn all_that_is_left_out_is_named() {
     let list = list(b"May\nid,name,address,amount\na,M\xfcller,@,2\nSum,,,2\n", &Options::default()).unwrap();
     assert_eq!(list.ignored, ["name"]);
     assert!(
-        ["Windows-1252", "up to line 1", "line 4 is the total"]
+        ["up to line 1", "line 4 is the total"]
             .iter()
             .zip(&list.notes)
             .all(|(words, note)| note.contains(words))
     );
-    assert_eq!((list.lines.len(), list.notes.len()), (1, 3));
+    assert_eq!((list.lines.len(), list.notes.len()), (1, 2));
+}
+
+#[test]
+fn a_character_of_another_encoding_stops_the_list_wherever_it_could_have_a_meaning() {
+    for text in [
+        &b"id,address,amount,memo\na,@,2,M\xfcller\n"[..],
+        b"id,address,amount\n\xe4,@,2\n",
+        b"id;address;amount\na;@;1\xa0250\n",
+        b"id,address,amount,status\na,@,2,refus\xe9\n",
+        b"id,address,amount,currency\na,@,2,\x80\n",
+        b"id,address,amount,W\xe4hrung\na,@,2,EUR\n",
+        b"id,address,amount (\x80)\na,@,2\n",
+        b"In \x80\nid,address,amount\na,@,2\n",
+    ] {
+        let first = list(text, &Options::default()).map(|mut list| list.lines.remove(0).request);
+
+        let problem = first.map_err(|error| error.to_string()).flatten().unwrap_err();
+
+        assert!(problem.contains("CSV UTF-8"), "{}: {problem}", text.escape_ascii());
+    }
 }
 
 #[test]
@@ -121,7 +140,7 @@ fn columns_that_describe_the_recipient_or_the_payment_need_no_unit() {
         ("Discord;Country;Reason", "wolf#12;Türkiye;won the quiz"),
     ] {
         let text = format!("id;address;amount;{names}\na;{};15;{fields}\n", to(3));
-        let lines = read(text.as_bytes(), "desk", Network::Simnet).unwrap();
+        let lines = read(text.as_bytes(), "desk", Network::Simnet, &Options::default(), &Choice::default()).unwrap().list.lines;
         assert_eq!(lines[0].request.as_ref().map(|request| request.amount.0), Ok(1_500_000_000), "{names}");
     }
 }
@@ -190,7 +209,7 @@ fn synonyms_are_read_and_do_not_change_the_payments_of_a_named_list() {
         assert_eq!(first(text), first("@,15\n"), "{text}");
     }
     let unnamed = list(b"Order ID,payee,amount\n7,@,15\n", &Options::default());
-    assert!(matches!(unnamed, Err(ListError::NoIds)), "with other ids it would be paid again");
+    assert!(matches!(unnamed, Err(ListError::NoIds | ListError::UnchosenIds(_))), "with other ids it would be paid again");
 }
 
 #[test]
@@ -298,7 +317,7 @@ fn problems(text: &str) -> Vec<(usize, String)> {
 
 fn list(text: &[u8], options: &Options) -> Result<List, ListError> {
     let content = Vec::from_iter(text.split(|byte| *byte == b'@')).join(to(3).as_bytes());
-    read_with(&content, "desk", Network::Simnet, options)
+    read(&content, "desk", Network::Simnet, options, &Choice::default()).map(|reading| reading.list)
 }
 
 fn to(place: u8) -> String {

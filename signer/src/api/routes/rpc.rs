@@ -78,7 +78,8 @@ pub async fn serve(
     })?;
     let caller =
         RpcCaller { name, may_read: auth::admit(&api.access, &headers, Callers::With(Role::Read)).is_ok() };
-    let Calls { is_batch, calls } = Calls::parse(&body);
+    let text = igra_config::text::unicode(&body).unwrap_or_default();
+    let Calls { is_batch, calls } = Calls::parse(text.as_bytes());
     let answers: Vec<_> = calls.into_iter().map(|call| answer(&api, &caller, call)).collect();
     let answers: Vec<_> = stream::iter(answers).buffered(CONCURRENT_CALLS).collect().await;
     Ok(match Vec::from_iter(answers.into_iter().flatten()).as_slice() {

@@ -13,7 +13,7 @@ use rustls::{
 
 pub fn read(file: &Path) -> Result<String> {
     let content = fs::read(file).with_context(|| format!("could not read {}", file.display()))?;
-    let pem = only_certificates(&text::decode(&content));
+    let pem = text::certificates(&text::decode(&content));
     let is_pem = CertificateDer::from_pem_slice(pem.as_bytes()).is_ok();
     ensure!(is_pem, "{} has no certificate in PEM format", file.display());
     Ok(pem)
@@ -37,13 +37,6 @@ pub fn authority_for(certificate: &str, ca: Option<String>, hosts: &[String]) ->
     ca.context("it comes without its CA: pass that with --ca")
 }
 
-/// A PEM file can have the private key beside the certificate, and an application must not get that.
-pub fn only_certificates(pem: &str) -> String {
-    let [begin, end] = ["-----BEGIN CERTIFICATE-----", "-----END CERTIFICATE-----"];
-    let bodies = pem.split(begin).skip(1).filter_map(|rest| Some(rest.split_once(end)?.0));
-    bodies.map(|body| format!("{begin}{body}{end}\n")).collect()
-}
-
 #[cfg(test)]
 mod tests {
     use rcgen::{CertificateParams, Issuer, KeyPair, generate_simple_self_signed};
@@ -55,7 +48,7 @@ mod tests {
         let made = generate_simple_self_signed(["till".to_owned()]).unwrap();
         let (certificate, key) = (made.cert.pem(), made.signing_key.serialize_pem());
 
-        let kept = only_certificates(&format!("{key}{certificate}{key}{certificate}{key}"));
+        let kept = text::certificates(&format!("{key}{certificate}{key}{certificate}{key}"));
 
         assert_eq!(kept, certificate.repeat(2));
     }

@@ -77,7 +77,7 @@ impl Application {
         let authority =
             certificates::authority_for(&text("tls.crt").unwrap_or_default(), text("ca.crt"), &hosts)
                 .with_context(|| format!("the certificate in the Secret {name} would not work"))?;
-        Ok(Some(certificates::only_certificates(&authority)))
+        Ok(Some(text::certificates(&authority)))
     }
 }
 

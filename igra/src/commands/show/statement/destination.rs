@@ -8,6 +8,7 @@ use std::{
 };
 
 use anyhow::{Context, Result, ensure};
+use igra_config::file;
 use tempfile::NamedTempFile;
 
 pub enum Destination {
@@ -39,8 +40,7 @@ impl Destination {
             let extension = path.extension().map(|extension| format!(".{}", extension.display()));
             path.set_extension(format!("incomplete{}", extension.unwrap_or_default()));
         }
-        let kept = unfinished.as_file().sync_all().and_then(|()| Ok(unfinished.persist(&path)?));
-        kept.with_context(|| format!("could not write {}", path.display()))?;
+        file::finish(unfinished, &path).with_context(|| format!("could not write {}", path.display()))?;
         Ok(Some(path))
     }
 
@@ -52,10 +52,7 @@ impl Destination {
             old.as_ref().is_none_or(|old| old.is_file()),
             "it is not a regular file: pass a file name to --out, or omit --out to write to standard output"
         );
-        let permissions = old.map_or(Permissions::from_mode(0o666), |old| old.permissions());
-        let directory = path.parent().context("it is in no directory")?;
-        let unfinished =
-            tempfile::Builder::new().prefix(".statement").permissions(permissions).tempfile_in(directory)?;
+        let unfinished = file::begin(&path, old.map_or(file::PUBLIC, |old| old.permissions().mode()))?;
         Ok(Self::File { path, unfinished })
     }
 }

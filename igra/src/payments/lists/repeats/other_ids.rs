@@ -126,7 +126,7 @@ pub(super) mod tests {
 
     fn only_line(text: &str, options: &Options) -> ListPayment {
         let line =
-            list::read_with(text.as_bytes(), "desk", Network::Simnet, options).unwrap().lines.remove(0);
+            list::read(text.as_bytes(), "desk", Network::Simnet, options, &Default::default()).unwrap().list.lines.remove(0);
         ListPayment::new(line.number, line.request.unwrap(), Network::Simnet)
     }
 }

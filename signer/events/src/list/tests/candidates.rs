@@ -121,8 +121,8 @@ fn the_overview_has_the_title_the_columns_and_the_other_values() {
         (0..20).map(|at| format!("p{at},{},2,{},n{at},\u{1b}\n", to(3), if at == 15 { "no" } else { "yes" }));
     let text = format!("May,,draft\nID,Wallet,KAS,Approved,Name,\n{}", String::from_iter(rows));
 
-    let (_, overview) =
-        read_chosen(text.as_bytes(), "desk", Network::Simnet, &Options::default(), &Choice::default())
+    let Reading { overview, .. } =
+        read(text.as_bytes(), "desk", Network::Simnet, &Options::default(), &Choice::default())
             .unwrap();
 
     assert_eq!(

@@ -207,7 +207,7 @@ fn reading(text: &str, flags: &Flags) -> Result<Reading, ListError> {
         amount_column: value("--amount-column"),
         id_column: value("--id-column"),
     };
-    read_fully(
+    read(
         text.as_bytes(),
         "desk",
         Network::Simnet,
