@@ -2834,7 +2834,7 @@ spec:
                 type: object
               paused:
                 description: |-
-                  Deprecated: use the annotation `igra.dev/reconcile: disabled`, which has the same effect. While true, the
+                  The same as the annotation `igra.dev/reconcile: disabled`. While true, the
                   operator applies no changes to the group or its policy, but `suspend` still stops members.
                 type: boolean
               pod:
@@ -3511,9 +3511,7 @@ spec:
                     maxItems: 15
                     type: array
                   requireProofs:
-                    description: |-
-                      Set to false only while a member's signer lacks the method `hyperlane.proof`. The relayer then believes a single
-                      member that reports an unknown message. Defaults to true.
+                    description: Has no effect, because the relayer always requires proofs.
                     type: boolean
                   resources:
                     description: The CPU and memory requests and limits of the pod. The defaults are the same as for `spec.resources`.
@@ -4460,7 +4458,7 @@ spec:
     expression: >-
       !has(variables.container.envFrom) && variables.container.?env.orValue([]).all(e,
       has(e.valueFrom) ?
-      e.name in ["ALLOW","ORIGIN_RPC","AWS_ACCESS_KEY_ID","AWS_SECRET_ACCESS_KEY","AWS_SESSION_TOKEN","AWS_REGION","AWS_ENDPOINT_URL","AWS_ENDPOINT_URL_STS","AWS_CHECKSUM_ALGORITHM","AWS_SERVER_SIDE_ENCRYPTION","AWS_SSE_KMS_KEY_ID","AWS_SSE_BUCKET_KEY_ENABLED","AWS_VIRTUAL_HOSTED_STYLE_REQUEST"] &&
+      e.name in ["ALLOW","ORIGIN_RPC","AWS_ACCESS_KEY_ID","AWS_SECRET_ACCESS_KEY","AWS_SESSION_TOKEN","AWS_REGION","AWS_ENDPOINT_URL","AWS_ENDPOINT_URL_STS","AWS_PROXY_URL","AWS_CHECKSUM_ALGORITHM","AWS_SERVER_SIDE_ENCRYPTION","AWS_SSE_KMS_KEY_ID","AWS_SSE_BUCKET_KEY_ENABLED","AWS_VIRTUAL_HOSTED_STYLE_REQUEST"] &&
       e.valueFrom.?secretKeyRef.?key.orValue('') == e.name &&
       e.valueFrom.secretKeyRef.name == object.metadata.name :
       e.name == 'AWS_CA_BUNDLE' ? e.?value.orValue('') == '/etc/igra/config/s3-ca.crt' :
@@ -4481,7 +4479,7 @@ spec:
       v.name == 'access' ? v.?secret.?items.orValue([]).map(i, i.key) == ['api.token'] &&
       v.secret.secretName == object.metadata.name :
       v.name == 'variables' ? size(v.?secret.?items.orValue([])) > 0 && v.secret.secretName == object.metadata.name &&
-      v.secret.items.all(i, i.key in ["ALLOW","ORIGIN_RPC","AWS_ACCESS_KEY_ID","AWS_SECRET_ACCESS_KEY","AWS_SESSION_TOKEN","AWS_REGION","AWS_ENDPOINT_URL","AWS_ENDPOINT_URL_STS","AWS_CHECKSUM_ALGORITHM","AWS_SERVER_SIDE_ENCRYPTION","AWS_SSE_KMS_KEY_ID","AWS_SSE_BUCKET_KEY_ENABLED","AWS_VIRTUAL_HOSTED_STYLE_REQUEST"]) :
+      v.secret.items.all(i, i.key in ["ALLOW","ORIGIN_RPC","AWS_ACCESS_KEY_ID","AWS_SECRET_ACCESS_KEY","AWS_SESSION_TOKEN","AWS_REGION","AWS_ENDPOINT_URL","AWS_ENDPOINT_URL_STS","AWS_PROXY_URL","AWS_CHECKSUM_ALGORITHM","AWS_SERVER_SIDE_ENCRYPTION","AWS_SSE_KMS_KEY_ID","AWS_SSE_BUCKET_KEY_ENABLED","AWS_VIRTUAL_HOSTED_STYLE_REQUEST"]) :
       v.name == 'refill' ? object.metadata.name.endsWith('--reserve') &&
       v.?secret.?items.orValue([]).map(i, i.key + ' ' + i.path) == ['refill.key refill.key', 'refill.password refill.password'] :
       v.name == 'tls' ? v.?secret.?items.orValue([]).map(i, i.key) == ['tls.crt', 'ca.crt'] :

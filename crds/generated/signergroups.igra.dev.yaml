@@ -1609,7 +1609,7 @@ spec:
                 type: object
               paused:
                 description: |-
-                  Deprecated: use the annotation `igra.dev/reconcile: disabled`, which has the same effect. While true, the
+                  The same as the annotation `igra.dev/reconcile: disabled`. While true, the
                   operator applies no changes to the group or its policy, but `suspend` still stops members.
                 type: boolean
               pod:
@@ -2286,9 +2286,7 @@ spec:
                     maxItems: 15
                     type: array
                   requireProofs:
-                    description: |-
-                      Set to false only while a member's signer lacks the method `hyperlane.proof`. The relayer then believes a single
-                      member that reports an unknown message. Defaults to true.
+                    description: Has no effect, because the relayer always requires proofs.
                     type: boolean
                   resources:
                     description: The CPU and memory requests and limits of the pod. The defaults are the same as for `spec.resources`.

@@ -10,7 +10,6 @@ const HTTP_URL: &str = r"^https?://[^\s@]+$";
 
 /// Regular backups of a group to an S3 bucket.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
-#[non_exhaustive]
 pub struct BackupSpec {
     /// The backup location, as `s3://BUCKET/PREFIX`. Each group gets its own subdirectory.
     #[schemars(length(max = 512), pattern(r"^s3://[^\s/]+(/\S*)?$"))]
@@ -37,7 +36,6 @@ pub struct BackupSpec {
 /// The relayer, which delivers the messages of a Hyperlane bridge to a group.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct RelayerSpec {
     /// The name of a `hyperlane` source in the group's policy. The relayer uses its `treeHook`, `sender` and
     /// `destination`.
@@ -74,8 +72,7 @@ pub struct RelayerSpec {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(length(max = 5000), inner(length(max = 66), pattern("^(0x)?[0-9a-fA-F]{64}$")))]
     pub dismiss: Vec<String>,
-    /// Set to false only while a member's signer lacks the method `hyperlane.proof`. The relayer then believes a single
-    /// member that reports an unknown message. Defaults to true.
+    /// Has no effect, because the relayer always requires proofs.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub require_proofs: Option<bool>,
     /// The S3 server and the credentials, for checkpoints in a private bucket.
@@ -93,7 +90,6 @@ pub struct RelayerSpec {
 /// The forwarder, which moves deposits from their deposit addresses to a group.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct ForwarderSpec {
     /// How many accounts you have, from account 0. A tenth more, and at least 1000 more, are forwarded as a margin.
     #[schemars(range(min = 1, max = 100_000_000))]
@@ -113,7 +109,6 @@ pub struct ForwarderSpec {
 /// The job that refills a group from its reserve, and returns a surplus.
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct RefillSpec {
     /// The Secret whose key `refill.key` holds the private key for `reserve.refillKey` of the group's policy. If that key
     /// is encrypted, `refill.password` holds its passphrase.
@@ -133,7 +128,6 @@ pub struct RefillSpec {
 /// The settings that every companion has.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct CompanionSpec {
     /// The CPU and memory requests and limits of the pod. The defaults are the same as for `spec.resources`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -148,7 +142,6 @@ pub struct CompanionSpec {
 /// An S3 server and the credentials for it.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct S3Spec {
     /// For workload identity, if the companion's Secret has no `AWS_ACCESS_KEY_ID`: the IAM role that the pod assumes
     /// with a token of its ServiceAccount. The token's audience is `sts.amazonaws.com`.

@@ -208,7 +208,7 @@ pub struct SignerGroupSpec {
     /// `reserve`.
     #[serde(default)]
     pub suspend: bool,
-    /// Deprecated: use the annotation `igra.dev/reconcile: disabled`, which has the same effect. While true, the
+    /// The same as the annotation `igra.dev/reconcile: disabled`. While true, the
     /// operator applies no changes to the group or its policy, but `suspend` still stops members.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub paused: bool,

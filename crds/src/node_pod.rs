@@ -5,7 +5,6 @@ pub const KASPAD: &str = "kaspad";
 
 /// A pod of a StatefulSet.
 #[derive(Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct NodePod {
     /// The StatefulSet's name and an ordinal.
     pub name: String,

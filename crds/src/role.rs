@@ -14,13 +14,14 @@ pub const BACKUP_EVERY: &str = "1h";
 /// The default of `backup.keep`.
 pub const BACKUPS_KEPT: u32 = 48;
 /// The keys of its Secret that a companion uses for S3.
-pub const S3_SECRET_KEYS: [&str; 11] = [
+pub const S3_SECRET_KEYS: [&str; 12] = [
     "AWS_ACCESS_KEY_ID",
     "AWS_SECRET_ACCESS_KEY",
     "AWS_SESSION_TOKEN",
     "AWS_REGION",
     "AWS_ENDPOINT_URL",
     "AWS_ENDPOINT_URL_STS",
+    "AWS_PROXY_URL",
     "AWS_CHECKSUM_ALGORITHM",
     "AWS_SERVER_SIDE_ENCRYPTION",
     "AWS_SSE_KMS_KEY_ID",

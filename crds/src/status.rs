@@ -70,7 +70,6 @@ pub struct SignerGroupStatus {
 /// The operator that manages a group.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct OperatorStatus {
     /// The operator's version.
     pub version: String,
@@ -83,7 +82,6 @@ pub struct OperatorStatus {
 /// A group's reserve. The amounts are omitted while no local member can read them from its Kaspa node.
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct ReserveStatus {
     /// The Kaspa address of the reserve.
     pub address: String,
@@ -218,8 +216,6 @@ pub enum ConditionType {
     Accepted,
     /// Of a PaymentRequest: the payment is settled or final.
     Paid,
-    /// The deprecated `spec.paused` is set. Absent if the group was never paused.
-    Paused,
     /// Of any kind: the resource will not become ready until a person acts. Absent otherwise.
     Stalled,
     /// Every local member accepts only policies that the group's owners have signed.
@@ -380,10 +376,6 @@ pub enum Reason {
     PaysNothing,
     /// `Accepted` is True, but the policy allows any recipient and does not limit the total amount.
     Unlimited,
-    /// `Paused` is True, and `Synced` is Unknown: the deprecated `spec.paused` turns reconciliation off.
-    Paused,
-    /// `Paused` is False: `spec.paused` has been removed.
-    NotPaused,
     /// `Paid` is Unknown: the local members cannot say whether the request was or will be paid.
     NotKnown,
     /// `OwnersRequired` is True.

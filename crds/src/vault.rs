@@ -10,7 +10,6 @@ const PATH: &str = "^[A-Za-z0-9][A-Za-z0-9_.-]*(/[A-Za-z0-9][A-Za-z0-9_.-]*)*$";
 /// A Vault server, and one member's role and transit key in it. It converts to and from [`VaultSettings`].
 #[derive(KubeSchema, Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-#[non_exhaustive]
 pub struct VaultSpec {
     /// The server's URL, as `https://host` or `https://host:port`.
     #[schemars(length(max = 270), pattern(r"^https://[^\s/@?#]+/?$"))]

@@ -28,7 +28,7 @@ use clap::{CommandFactory, FromArgMatches, Parser, Subcommand};
 
 use crate::cluster::ClusterFlags;
 
-/// The commands as `igra --help` lists them. All others are hidden.
+/// The commands as `igra --help` lists them.
 const TASKS: [(&str, &[&str]); 6] = [
     ("Set up a group", &["init", "check", "policy", "access", "keys"]),
     ("Pay", &["pay", "approve", "cancel"]),
@@ -96,7 +96,7 @@ enum Command {
     /// Veto one payment, as a guardian.
     #[command(after_help = veto::EXAMPLES)]
     Veto(veto::Veto),
-    /// Back up a group's resources, payment history and audit logs (no keys), once or on a schedule.
+    /// Back up a group's resources, payment history and audit logs (no keys).
     #[command(after_help = backup::EXAMPLES)]
     Backup(backup::BackUp),
     /// Recover a lost group from a backup and its key backups.
@@ -117,23 +117,6 @@ enum Command {
     /// Run a relayer that delivers Hyperlane messages from another chain to the group (needs no key).
     #[command(after_help = relay::EXAMPLES)]
     Relay(relay::Relay),
-
-    // Old names that a clap alias cannot express, mostly because the command is now a subcommand.
-    #[command(flatten)]
-    WithoutShow(show::Show),
-    /// The same as `igra access`.
-    Token(access::Token),
-    /// The same as `igra veto`, but an event key is never taken for an id.
-    Refuse(veto::Veto),
-    /// The same as `igra keys create`.
-    Keygen(keys::create::Create),
-    /// The same as `igra keys join`.
-    Join(keys::join::Join),
-    /// The same as `igra keys restore`.
-    Restore(keys::restore::Restore),
-    /// The same as `igra policy pin`.
-    #[command(subcommand)]
-    Owners(policy::Owners),
 }
 
 pub async fn run() -> anyhow::Result<()> {
@@ -150,7 +133,7 @@ pub async fn run() -> anyhow::Result<()> {
         Command::Cancel(command) => command.run().await,
         Command::Status(command) => command.run().await,
         Command::Why(command) => command.run().await,
-        Command::Show(command) | Command::WithoutShow(command) => command.run(cli).await,
+        Command::Show(command) => command.run(cli).await,
         Command::Halt(command) => command.run().await,
         Command::Resume(command) => command.run().await,
         Command::Freeze(command) => command.run().await,
@@ -162,23 +145,12 @@ pub async fn run() -> anyhow::Result<()> {
         Command::Deposits(command) => command.run().await,
         Command::Reserve(command) => command.run().await,
         Command::Relay(command) => command.run().await,
-        Command::Token(command) => command.run().await,
-        Command::Refuse(command) => command.preferring_key().run().await,
-        Command::Keygen(command) => command.run(),
-        Command::Join(command) => command.run().await,
-        Command::Restore(command) => command.run().await,
-        Command::Owners(policy::Owners::Set(command)) => command.run().await,
     }
 }
 
 fn cli() -> clap::Command {
-    let is_listed = |name: &str| TASKS.iter().any(|(_, names)| names.contains(&name));
     // A command that needs a cluster lists those flags itself.
-    let cli = Cli::command().mut_args(|flag| flag.hide(true)).mut_subcommands(|command| {
-        let is_hidden = !is_listed(command.get_name());
-        command.hide(is_hidden)
-    });
-    with_tasks(grammar::apply(cli))
+    with_tasks(grammar::apply(Cli::command().mut_args(|flag| flag.hide(true))))
 }
 
 /// clap has no headings for commands, so this writes their list itself.
@@ -246,10 +218,9 @@ mod tests {
             "halt till --reason stolen",
             "freeze till --reason stolen",
             "show limits till -o json",
-            "budget till",
-            "version till",
+            "show version till",
             "access list till",
-            "token --group till list",
+            "access --group till list",
             "database save till --to copies",
             "keys unwrap till --without-vault",
             "move till --to till2",
@@ -269,13 +240,11 @@ mod tests {
     }
 
     #[test]
-    fn every_example_in_the_help_is_accepted_and_uses_no_hidden_name() {
+    fn every_example_in_the_help_is_accepted() {
         let cli = built();
         let helps = cli.get_subcommands().chain(leaves(&cli).into_iter().map(|(_, command)| command));
         for help in helps.filter_map(|command| Some(command.get_after_help()?.to_string())) {
             for example in help.replace("\\\n", " ").lines().filter_map(|line| line.strip_prefix("  igra ")) {
-                let first = example.split(' ').next().unwrap();
-                assert!(TASKS.iter().any(|(_, names)| names.contains(&first)), "{example}");
                 let error = parse(&one_command(example)).err().map(|error| error.kind());
                 // Placeholders and connection files are no valid values.
                 assert!(matches!(error, None | Some(clap::error::ErrorKind::ValueValidation)), "{example}");

@@ -7,5 +7,7 @@ use igra_config::file;
 
 /// An interruption leaves the old file or the new one.
 pub fn replace(path: &Path, content: &[u8]) -> Result<()> {
-    file::replace(path, content, file::PUBLIC).map(drop).with_context(|| format!("could not write {}", path.display()))
+    file::replace(path, content, file::PUBLIC)
+        .map(drop)
+        .with_context(|| format!("could not write {}", path.display()))
 }

@@ -18,7 +18,7 @@ fn keygen_encrypts_a_key_and_never_replaces_it() {
     std::fs::write(folder.path().join("passphrase"), "a long passphrase").unwrap();
     let keygen = |arguments: &str| {
         let mut igra = Command::new(env!("CARGO_BIN_EXE_igra"));
-        igra.args(["keygen", "--name", "anna", "--out", "anna.key"]).args(arguments.split(' '));
+        igra.args(["keys", "create", "--name", "anna", "--out", "anna.key"]).args(arguments.split(' '));
         let done = igra.env("IGRA_KEY_PASSPHRASE_FILE", "passphrase").current_dir(&folder).output().unwrap();
         String::from_utf8(if done.status.success() { done.stdout } else { done.stderr }).unwrap()
     };

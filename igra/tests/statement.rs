@@ -35,7 +35,7 @@ async fn a_member_that_stays_behind_is_named_and_waited_for_only_once() {
 /// statement, and the standard error.
 async fn statement(lag: usize) -> (Vec<Value>, String) {
     let (mut servers, mut igra) = (JoinSet::new(), Command::new(env!("CARGO_BIN_EXE_igra")));
-    igra.args(["statement", "--output", "json"]).env_clear();
+    igra.args(["show", "statement", "--output", "json"]).env_clear();
     for (member, lag) in [("gamma", 0), ("alpha", lag)] {
         let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
         igra.arg(format!("--url=http://{}", listener.local_addr().unwrap()));

@@ -10,7 +10,7 @@ use serde_json::Value;
 use tempfile::TempDir;
 
 const SETUP: &str = "keys vault-setup --group till -n pay --member alpha,beta --vault vault.yaml";
-const RESTORE: &str = "restore alpha.yaml -n pay --print";
+const RESTORE: &str = "keys restore alpha.yaml -n pay --print";
 
 #[test]
 fn the_keys_of_a_wrapped_member_are_restored_unwrapped_only_on_request() {

@@ -3,6 +3,7 @@
 //! [`validate`] and [`build`] are pure functions that use no client. The operator needs no right to read Secrets,
 //! because only the signers' pods mount the keys.
 #![deny(missing_docs)]
+#![warn(unreachable_pub)]
 
 pub mod admin;
 pub mod cli;

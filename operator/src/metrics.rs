@@ -23,7 +23,7 @@ pub(crate) struct Metrics {
 }
 
 impl Metrics {
-    pub fn new() -> Self {
+    pub(crate) fn new() -> Self {
         let registry = Registry::new();
         let count = |name, help| registered(&registry, IntCounter::with_opts(opts(name, help)));
         let counts =
@@ -62,20 +62,23 @@ impl Metrics {
         metrics
     }
 
-    pub fn error(&self, class: Class) {
+    pub(crate) fn error(&self, class: Class) {
         self.errors.with_label_values(&[class.as_str()]).inc();
     }
 
-    pub fn write(&self, kind: Kind) {
+    pub(crate) fn write(&self, kind: Kind) {
         self.writes.with_label_values(&[kind.as_str()]).inc();
     }
 
-    pub fn watch_error(&self, kind: &'static str) {
+    pub(crate) fn watch_error(&self, kind: &'static str) {
         self.watch_errors.with_label_values(&[kind]).inc();
     }
 
     /// All metrics in the text format of Prometheus.
-    pub fn text(&self, FleetMetrics { running, refused, suspended, companions }: &FleetMetrics) -> String {
+    pub(crate) fn text(
+        &self,
+        FleetMetrics { running, refused, suspended, companions }: &FleetMetrics,
+    ) -> String {
         let mut families = self.registry.gather();
         families.extend(by_group(
             "signers_running",

@@ -48,14 +48,12 @@ def freeze(group, out):
     with igra_for(group) as igra:
         freeze_keys(igra, group, out)
         freeze_list(igra, out)
-        if "\n  token " in igra("--help") and "--out " in igra("help", "token", "new"):
-            freeze_connections(igra, group, out)
+        freeze_connections(igra, group, out)
 
 
 def freeze_database(group, out):
     with igra_for(group) as igra:
-        if "\n  database " in igra("--help"):
-            igra("database", "save", "--member", "alpha", "--to", out / "saved")
+        igra("database", "save", "--member", "alpha", "--to", out / "saved")
 
 
 def freeze_keys(igra, group, out):
@@ -63,7 +61,7 @@ def freeze_keys(igra, group, out):
     keys.mkdir()
     (keys / "password").write_text(PASSWORD + "\n")
     for name, options in [("plain", ["--no-passphrase"]), ("locked", ["--passphrase-file", keys / "password"])]:
-        entry = igra("join", "treasury", "--member", name, "--network", "simnet", "--backup", keys, *options)
+        entry = igra("keys", "join", "treasury", "--member", name, "--network", "simnet", "--backup", keys, *options)
         (keys / f"entry-{name}.yaml").write_text(entry)
     entry = group.keygen("encrypted", "--encrypt-with", keys / "password")
     (keys / "entry-encrypted.json").write_text(json.dumps(entry) + "\n")
@@ -83,8 +81,8 @@ def freeze_connections(igra, group, out):
     key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-keyout", group.folder / "ca.key"]
     run("openssl", "req", "-x509", *key, "-subj", "/CN=treasury", "-days", "36500", "-out", ca)
     urls = [f"--url={name}=https://{name}.example:8080" for name in MEMBERS]
-    igra("token", "new", "shop", "--role", "submit,read", "--out", folder / "shop.json", "--ca", ca, *urls)
-    igra("token", "new", "reader", "--role", "read", "--out", folder / "reader.json")
+    igra("access", "create", "shop", "--role", "submit,read", "--out", folder / "shop.json", "--ca", ca, *urls)
+    igra("access", "create", "reader", "--role", "read", "--out", folder / "reader.json")
 
 
 def kubeconfig(url, **user):

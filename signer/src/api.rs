@@ -147,7 +147,7 @@ impl Api {
 }
 
 /// Serves health and metrics until `shutdown` is done. Without tokens and limits: the port is for the cluster's probes.
-pub async fn serve_admin(
+pub(crate) async fn serve_admin(
     listener: TcpListener,
     health: Health,
     metrics: Metrics,

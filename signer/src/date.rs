@@ -7,21 +7,21 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use igra_core::UnixSeconds;
 
 /// The end of the year 9999. `humantime` cannot format a later time.
-pub const LATEST: u64 = 253_402_300_799;
+pub(crate) const LATEST: u64 = 253_402_300_799;
 
 /// A time in the form of RFC 3339, as in the logs: `2026-11-22T15:04:05Z`.
-pub fn time(at: UnixSeconds) -> String {
+pub(crate) fn time(at: UnixSeconds) -> String {
     humantime::format_rfc3339_seconds(UNIX_EPOCH + Duration::from_secs(at.0.min(LATEST))).to_string()
 }
 
 /// The present time with microseconds, as in the logs.
-pub fn now() -> String {
+pub(crate) fn now() -> String {
     let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
     humantime::format_rfc3339_micros(UNIX_EPOCH + since.min(Duration::from_secs(LATEST))).to_string()
 }
 
 /// The date without the time: `2026-11-22`.
-pub fn day(at: UnixSeconds) -> String {
+pub(crate) fn day(at: UnixSeconds) -> String {
     time(at).chars().take("2026-11-22".len()).collect()
 }
 

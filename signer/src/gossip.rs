@@ -58,7 +58,7 @@ use {
 };
 
 /// Largest message, in bytes. A larger one would block iroh-gossip for good, so it is refused before it gets there.
-pub const MAX_MESSAGE_BYTES: usize = igra_core::messages::MAX_ENVELOPE_BYTES;
+pub(crate) const MAX_MESSAGE_BYTES: usize = igra_core::messages::MAX_ENVELOPE_BYTES;
 
 /// The most messages queued for one peer, or for gossip. More are dropped, and the core's catch-up replaces them.
 const QUEUE: usize = 256;
@@ -234,7 +234,7 @@ impl GossipHandle {
     }
 
     /// Drops the approvals, certificates and partial signatures that a peer has not received yet.
-    pub fn recall_signatures(&self) {
+    pub(crate) fn recall_signatures(&self) {
         self.recalls.send_replace(());
     }
 

@@ -19,8 +19,8 @@ use std::{
 
 use igra_api::{Capacity, routes::Priority};
 use igra_core::{
-    BudgetView, ClosedEvent, EndedEvent, Explanation, Forecast, GroupView, Ignored, Incomplete, Input,
-    Overview, PastEvent, SessionView, StopView, UnixSeconds, UtxoSummary,
+    BudgetView, ClosedEvent, Explanation, Forecast, GroupView, Ignored, Incomplete, Input, Overview,
+    PastEvent, SessionView, StopView, UnixSeconds, UtxoSummary,
 };
 use igra_events::ProvenEvent;
 use igra_group::Digest;
@@ -217,7 +217,7 @@ impl ApiHandle {
     }
 
     /// See [`Request::SealBackup`].
-    pub async fn seal_backup(&self, hash: Digest, by: String) -> Result<BackupSeal, NoAnswer> {
+    pub(crate) async fn seal_backup(&self, hash: Digest, by: String) -> Result<BackupSeal, NoAnswer> {
         self.ask(|answer| Request::SealBackup { hash, by, answer }).await
     }
 

@@ -126,7 +126,7 @@ impl Heartbeat {
     }
 
     /// Records an iteration of the main loop.
-    pub fn beat(&self) {
+    pub(crate) fn beat(&self) {
         self.last_ms.store(self.start.elapsed().as_millis() as u64, Ordering::Relaxed);
     }
 

@@ -4,6 +4,7 @@
 //! outside into inputs for the core, and carry out its effects. `app` starts them, and the main loop in `runtime`
 //! connects them. Edges do not know each other.
 #![deny(missing_docs)]
+#![warn(unreachable_pub)]
 
 pub mod api;
 mod app;

@@ -291,7 +291,7 @@ impl Metrics {
     }
 
     /// Counts one request or message over a rate limit in `igra_rate_limited_total`.
-    pub fn rate_limited(&self, at: LimitedAt) {
+    pub(crate) fn rate_limited(&self, at: LimitedAt) {
         self.rate_limited.with_label_values(&[<&str>::from(at)]).inc();
     }
 

@@ -1,6 +1,5 @@
 //! Runs a signer in your own program. The items here are defined in the modules that do the work.
 
-
 pub use crate::{
     app::{
         Embedded,

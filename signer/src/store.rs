@@ -44,7 +44,7 @@ pub struct Store {
 }
 
 /// A file of this name marks a database directory as a backup, which lacks all later signing records.
-pub const BACKUP_MARKER: &str = "BACKUP";
+pub(crate) const BACKUP_MARKER: &str = "BACKUP";
 /// The content of that file if whoever has restored the backup has also removed the original.
 const REPLACES: &[u8] = b"replaces\n";
 

@@ -35,7 +35,7 @@ account to the pods that operator/src/group builds. The operator's tests run und
 {{- /* A companion gets fixed keys of the Secret with its own name. Of other Secrets it gets only certificates, and the refill
 job also its key. */}}
 {{- $keys := toJson (list "ALLOW" "ORIGIN_RPC" "AWS_ACCESS_KEY_ID" "AWS_SECRET_ACCESS_KEY" "AWS_SESSION_TOKEN" "AWS_REGION"
-  "AWS_ENDPOINT_URL" "AWS_ENDPOINT_URL_STS" "AWS_CHECKSUM_ALGORITHM" "AWS_SERVER_SIDE_ENCRYPTION" "AWS_SSE_KMS_KEY_ID"
+  "AWS_ENDPOINT_URL" "AWS_ENDPOINT_URL_STS" "AWS_PROXY_URL" "AWS_CHECKSUM_ALGORITHM" "AWS_SERVER_SIDE_ENCRYPTION" "AWS_SSE_KMS_KEY_ID"
   "AWS_SSE_BUCKET_KEY_ENABLED" "AWS_VIRTUAL_HOSTED_STYLE_REQUEST") }}
 {{- include "igra-operator.admission" (dict "root" . "name" "companion-pods") }}
 {{- include "igra-operator.podBounds" (dict "root" . "account" $account "isCompanion" true) }}

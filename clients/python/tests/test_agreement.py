@@ -40,7 +40,7 @@ def gap(end: int) -> Response:
 
 
 def view(state: str, **changes: Any) -> Json:
-    return {"event": "e", "state": state, "transaction": "t", "amountSompi": "5", **changes}
+    return {"event": "e", "state": state, "transaction": "t", "amountSompi": "5", "stops": [], **changes}
 
 
 def keys(page: FeedPage) -> list[str]:
@@ -283,8 +283,8 @@ class AgreementTest(GroupTest):
         cases: dict[str, tuple[list[Json], str, object]] = {
             "a lie": ([lie, paid, paid], "paid", known),
             "a member that lags": ([lie, paid, view("accepted", **true)], "paid", known),
-            "one older member": ([view("paid"), paid, paid], "paid", known),
-            "two older members": ([lie, older, older], "paid", (7, 2, None)),
+            "one member lacks them": ([view("paid"), paid, paid], "paid", known),
+            "two members lack one": ([lie, older, older], "paid", (7, 2, None)),
             "one witness": ([lie, view("paid"), paid], "paid", unknown),
             "another transaction": ([lie, paid, view("signing", transaction="other", **false)], "paid", unknown),
             "an open request": ([view("signing", **false), view("signing"), view("signing")], "signing", unknown),

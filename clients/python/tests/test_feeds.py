@@ -78,8 +78,8 @@ class FeedTest(GroupTest):
         self.assertEqual(sent, [("c0", "11")])
 
     def test_an_account_is_taken_from_the_only_member_that_knows_it_even_if_that_one_lags(self) -> None:
-        self.alpha.on(FEED, page("c1", deposit("a", via="unknown"), deposit("b", via=None)))
-        self.beta.on(FEED, page("c1", deposit("a", via=None), deposit("b", via="mining")))
+        self.alpha.on(FEED, page("c1", deposit("a", via="unknown"), deposit("b", via="unknown")))
+        self.beta.on(FEED, page("c1", deposit("a", via="unknown"), deposit("b", via="mining")))
         for urls in (self.urls, [self.serve(self.gamma, self.alpha, self.beta)]):
             self.gamma.on(FEED, page("c0"), error(503, "busy"), page("c1", deposit("a", **OF_CUSTOMER)))
 
@@ -89,7 +89,7 @@ class FeedTest(GroupTest):
             self.assertEqual(ways, [("account", 7, "u:0"), ("mining", None, None)])
 
     def test_a_deposit_that_nobody_knows_does_not_stop_the_feed(self) -> None:
-        self.everywhere(FEED, page("c1", deposit("a", via=None)))
+        self.everywhere(FEED, page("c1", deposit("a", via="unknown")))
         for client in (self.trusting(), self.trusting([*self.urls[:2], self.down], timeout=SHORT)):
             self.assertEqual([item.via for item in next(client.feed()).items], ["unknown"])
 

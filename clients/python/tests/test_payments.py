@@ -15,7 +15,7 @@ VETO: Json = {"kind": "veto", "by": "cy", "reason": "forged invoice"}
 
 
 def view(state: str, kind: str = "payment") -> Json:
-    return {"event": "e", "state": state, "kind": kind, "amountSompi": str(2**64 - 1)}
+    return {"event": "e", "state": state, "kind": kind, "amountSompi": str(2**64 - 1), "stops": []}
 
 
 class PaymentTest(GroupTest):
@@ -103,15 +103,6 @@ class PaymentTest(GroupTest):
         self.everywhere(f"{PAY}/{event}", {**view("void", "void"), "event": event})
 
         self.assertRaisesRegex(Refused, "^rent was vetoed", self.client().replace, "rent-replaced", GROUP.address, 1)
-
-    def test_an_older_member_shows_the_veto_of_an_open_request(self) -> None:
-        denial = {"code": "refused_by_guardian", "actual": "cy: see: 7"}
-        self.everywhere(LOOKUP, {**view("held"), "denial": denial})
-
-        payment = self.client().payment("rent")
-
-        self.assertEqual(payment and payment.stops, (Stop("veto", "cy", "see: 7"),))
-        self.assertRaisesRegex(Refused, "vetoed by cy", self.client().replace, "rent", GROUP.address, 1)
 
     def test_nothing_is_replaced_while_no_member_can_tell_who_stopped_it(self) -> None:
         self.everywhere(LOOKUP, {**view("void", "void"), "stops": None})

@@ -231,7 +231,7 @@ export class Members {
     const waitMs = Number(call.query?.wait ?? 0) * 1_000;
     const { result, responder } = await route.endpoint.send(call, member, timeoutMs + waitMs, deadline.signal);
     if (member && responder === member) route.members.add(member);
-    // A member of version 0.1 serves requests that are meant for others too.
+    // A proxy can strip the header, and any member then serves the request.
     if (member && responder !== member && !route.leadsOnlyTo(member)) {
       throw new Failure("another member has responded", { code: "misdirected" });
     }

@@ -131,7 +131,7 @@ export function readPayment(json: Json): Payment {
     event: text(json, "event"),
     state,
     isPaid,
-    // A cancel alone sets none of these. Older members lack the field `known`.
+    // A cancel alone sets none of these.
     isKnown: isPaid || [json.source, json.amountSompi, json.payloadHash].some(Boolean),
     isFinal: ["paid", "void"].includes(state),
     amountSompi: optional(amount, json, "amountSompi"),
@@ -140,31 +140,18 @@ export function readPayment(json: Json): Payment {
     transaction: optional(text, json, "transaction"),
     reason: optional(text, explanation, "reason"),
     explanation: optional(text, explanation, "text"),
-    stops: readStops(json),
+    stops: optional(objects, json, "stops")?.map(readStop) ?? null,
     feeSompi: optional(amount, json, "feeSompi"),
     feeSharedBy: optional(integer, json, "feeSharedBy"),
     outputIndex: optional(integer, json, "outputIndex"),
   });
 }
 
-function readStops(json: Json): Stop[] | null {
-  if ("stops" in json) return optional(objects, json, "stops")?.map(readStop) ?? null;
-  // An older member shows a stop only in the denial of an open request.
-  const denial = isObject(json.denial) ? json.denial : {};
-  const [isCancel, recorded] = [denial.code === "cancelled", optional(text, denial, "actual")];
-  if (recorded === null || !(isCancel || denial.code === "refused_by_guardian")) return [];
-  const [by = "", ...rest] = (isCancel ? recorded.replace(/^by /, "") : recorded).split(": ");
-  const kind = isCancel ? "cancel" : "veto";
-  return [rest.length > 0 ? { kind, by, reason: rest.join(": ") } : { kind, by: null, reason: by }];
-}
-
 function readStop(json: Json): Stop {
   return { kind: text(json, "kind"), by: optional(text, json, "by"), reason: text(json, "reason") };
 }
 
-export function readItem(given: Json): Item {
-  // A member of an earlier version does not say how a deposit arrived.
-  const json = given.kind === "deposit" ? { ...given, via: given.via ?? "unknown" } : given;
+export function readItem(json: Json): Item {
   return serializable({
     key: text(json, "key"),
     kind: text(json, "kind"),

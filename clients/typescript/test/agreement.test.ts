@@ -274,8 +274,8 @@ test("a fee and an output index need two members that name the same transaction"
   const cases: Record<string, [Json[], string, unknown]> = {
     "a lie": [[lie, paid, paid], "paid", known],
     "a member that lags": [[lie, paid, view("accepted", right)], "paid", known],
-    "one older member": [[view("paid"), paid, paid], "paid", known],
-    "two older members": [[lie, older, older], "paid", [7n, 2, null]],
+    "one member lacks them": [[view("paid"), paid, paid], "paid", known],
+    "two members lack one": [[lie, older, older], "paid", [7n, 2, null]],
     "one witness": [[lie, view("paid"), paid], "paid", unknown],
     "another transaction": [[lie, paid, view("signing", { ...wrong, transaction: "other" })], "paid", unknown],
     "an open request": [[view("signing", wrong), view("signing"), view("signing")], "signing", unknown],
@@ -446,7 +446,7 @@ function gap(to: number): Response {
 }
 
 function view(state: string, changes: Json = {}): Json {
-  return { event: "e", state, transaction: "t", amountSompi: "5", ...changes };
+  return { event: "e", state, transaction: "t", amountSompi: "5", stops: [], ...changes };
 }
 
 function keys(page: FeedPage): string[] {

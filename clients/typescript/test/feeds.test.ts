@@ -69,8 +69,8 @@ test("beside a cursor, since skips only its gap", async (t) => {
 
 test("an account is taken from the only member that knows it, even if that one lags", async (t) => {
   const { alpha, beta, gamma, urls, serve, trusting } = await startGroup(t);
-  alpha.on(FEED, page("c1", deposit("a", { via: "unknown" }), deposit("b", { via: undefined })));
-  beta.on(FEED, page("c1", deposit("a", { via: null }), deposit("b", { via: "mining" })));
+  alpha.on(FEED, page("c1", deposit("a", { via: "unknown" }), deposit("b", { via: "unknown" })));
+  beta.on(FEED, page("c1", deposit("a", { via: "unknown" }), deposit("b", { via: "mining" })));
   for (const at of [urls, [await serve(gamma, alpha, beta)]]) {
     gamma.on(FEED, page("c0"), error(503, "busy"), page("c1", deposit("a", OF_CUSTOMER)));
 
@@ -83,7 +83,7 @@ test("an account is taken from the only member that knows it, even if that one l
 
 test("a deposit that nobody knows does not stop the feed", async (t) => {
   const { urls, down, trusting, everywhere } = await startGroup(t);
-  everywhere(FEED, page("c1", deposit("a", { via: undefined })));
+  everywhere(FEED, page("c1", deposit("a", { via: "unknown" })));
   for (const follower of [trusting(), trusting(urls.with(2, down), { timeoutMs: SHORT })]) {
     assert.equal((await next(follower.feed())).items[0]?.via, "unknown");
   }

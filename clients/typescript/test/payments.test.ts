@@ -17,7 +17,7 @@ const VETO = { kind: "veto", by: "cy", reason: "forged invoice" };
 const RENT = { id: "rent", recipient: GROUP.address, amountSompi: 2n ** 64n - 1n };
 
 function view(state: string, kind = "payment") {
-  return { event: "e", state, kind, amountSompi: String(RENT.amountSompi) };
+  return { event: "e", state, kind, amountSompi: String(RENT.amountSompi), stops: [] };
 }
 
 test("the same request goes to the next member after any fault", async (t) => {
@@ -109,16 +109,6 @@ test("the veto of an original counts for its replacement too", async (t) => {
   everywhere(`${PAY}/${event}`, { ...view("void", "void"), event });
 
   await assert.rejects(client().replace({ ...RENT, id: "rent-replaced" }), { message: /^rent was vetoed/ });
-});
-
-test("an older member shows the veto of an open request", async (t) => {
-  const { client, everywhere } = await startGroup(t);
-  everywhere(LOOKUP, { ...view("held"), denial: { code: "refused_by_guardian", actual: "cy: see: 7" } });
-
-  const payment = await client().payment("rent");
-
-  assert.deepEqual(payment?.stops, [{ kind: "veto", by: "cy", reason: "see: 7" }]);
-  await assert.rejects(client().replace(RENT), { message: /vetoed by cy/ });
 });
 
 test("nothing is replaced while no member can tell who stopped it", async (t) => {

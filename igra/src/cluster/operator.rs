@@ -33,7 +33,6 @@ pub enum Stored {
 impl Stored {
     pub async fn of(cluster: &Cluster, group: &SignerGroup) -> Self {
         let (status, policies) = (group.status.as_ref(), cluster.policies());
-        // An operator before 0.4 names no Lease.
         let lease = status.and_then(|status| status.operator.as_ref()?.lease.as_ref()?.split_once('/'));
         let (namespace, name) = lease.unwrap_or_default();
         let leases = Api::namespaced(cluster.client.clone(), namespace);

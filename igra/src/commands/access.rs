@@ -6,7 +6,7 @@ mod grant;
 mod request;
 mod revoke;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result};
 use clap::{Args, Subcommand, ValueEnum};
 use igra_config::{Role, TokenEntry, TokenHash, text::table};
 use igra_keys::new_token;
@@ -36,20 +36,7 @@ The group stores only the hashes of tokens, in a Secret. Signers pick up a chang
 Without Kubernetes, `create --config` writes the connection file, and prints the entry for each member's tokens.yaml.";
 
 #[derive(Args, Debug)]
-#[command(mut_args(|flag| { let is_local = !flag.is_global_set(); flag.hide(is_local) }))]
 pub struct Access {
-    #[command(subcommand)]
-    action: Option<Action>,
-    /// Released command lines omit the word `request`.
-    #[command(flatten)]
-    request: request::Request,
-    #[command(flatten)]
-    reach: GroupFlags,
-}
-
-/// `igra token`, the old name of `igra access`. It requires a subcommand.
-#[derive(Args, Debug)]
-pub struct Token {
     #[command(subcommand)]
     action: Action,
     #[command(flatten)]
@@ -62,10 +49,8 @@ enum Action {
     #[command(after_help = request::EXAMPLES)]
     Request(request::Request),
     /// Grant a person access, using the access request that they have sent you.
-    #[command(alias = "add")]
     Grant(grant::Grant),
     /// Create a token for an application, and print it or write a connection file. It cannot be shown again.
-    #[command(alias = "new")]
     Create {
         /// The name of the application, as it appears in logs and records
         name: String,
@@ -83,7 +68,6 @@ enum Action {
         output: Output,
     },
     /// Revoke the tokens named NAME, and also NAME-halt, NAME-page and NAME-backup if they can do only that.
-    #[command(alias = "remove")]
     Revoke(revoke::Revoke),
 }
 
@@ -101,16 +85,6 @@ enum MayDo {
 }
 
 impl Access {
-    pub async fn run(self) -> Result<()> {
-        ensure!(
-            self.action.is_none() || self.request == request::Request::default(),
-            "--name, --admin, --encrypt and --config belong after the subcommand"
-        );
-        self.action.unwrap_or(Action::Request(self.request)).run(&self.reach).await
-    }
-}
-
-impl Token {
     pub async fn run(self) -> Result<()> {
         self.action.run(&self.reach).await
     }

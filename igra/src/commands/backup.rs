@@ -1,7 +1,5 @@
 //! `igra backup`: saves a group's resources, history, stops and audit logs. It reads no Secret.
 
-mod schedule;
-
 use std::{net::SocketAddr, num::NonZeroUsize, path::PathBuf};
 
 use anyhow::Result;
@@ -35,17 +33,15 @@ pub struct BackUp {
     #[arg(long, value_name = "NUMBER", default_value = "48")]
     keep: NonZeroUsize,
     /// A file with an API token that has the roles read and backup [default: your own token]
-    #[arg(long, value_name = "FILE", conflicts_with = "schedule")]
+    #[arg(long, value_name = "FILE")]
     token_file: Option<PathBuf>,
     /// Keep running, and save a backup after each such pause, and after each cancel, veto, freeze, halt or policy
     /// change. The operator runs this for spec.backup
-    #[arg(long, value_name = "TIME", conflicts_with = "schedule")]
+    #[arg(long, value_name = "TIME")]
     every: Option<humantime::Duration>,
     /// Serve /metrics, /health/live and /health/ready at this address
     #[arg(long, value_name = "IP:PORT", requires = "every")]
     metrics: Option<SocketAddr>,
-    #[command(flatten)]
-    schedule: schedule::Schedule,
     #[command(flatten)]
     files: FileFlags,
     #[command(flatten)]
@@ -62,7 +58,7 @@ struct FileFlags {
         long,
         value_name = "FILE",
         requires = "url",
-        conflicts_with_all = ["group", "namespace", "context", "schedule", "token_file"]
+        conflicts_with_all = ["group", "namespace", "context", "token_file"]
     )]
     config: Option<PathBuf>,
     /// The policy's file [default: the file in --config, or the policy that it names]
@@ -79,11 +75,7 @@ impl BackUp {
             .at_least("keep", Some(self.keep.get() as u64))
             .at_least_as_long("every", self.every.map(Into::into).unwrap_or_default())
             .enforce()?;
-        if self.schedule.is_wanted() {
-            let (cluster, group) = self.target.group(self.group.given()).await?;
-            return self.schedule.set_up(&cluster, &group, (&self.to, self.keep), self.output).await;
-        }
-        let Self { group, to, keep, token_file, every, metrics, schedule: _, files, target, output } = self;
+        let Self { group, to, keep, token_file, every, metrics, files, target, output } = self;
         let files = SourceFiles { config: files.config, policy: files.policy, urls: files.urls };
         let every = every.map(Into::into);
         BackupJob { group, target, token_file, files, to, keep, every, metrics, output }.run().await

@@ -177,7 +177,7 @@ mod tests {
         let view = |trouble: &str| {
             group_view::sample(json!({"members": [{
                 "index": 0, "name": "delta", "up": true, "view": 0, "epoch": 1, "promise": 0, "trouble": trouble,
-                "equivocations": [],
+                "quarantined": false, "equivocations": [],
             }]}))
         };
 

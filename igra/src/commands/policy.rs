@@ -31,12 +31,6 @@ pub enum Policy {
     Pin(pin::Pin),
 }
 
-#[derive(Debug, Subcommand)]
-pub enum Owners {
-    /// The same as `igra policy pin`.
-    Set(pin::Pin),
-}
-
 impl Policy {
     pub async fn run(self) -> Result<()> {
         match self {

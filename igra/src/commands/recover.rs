@@ -229,7 +229,7 @@ Next:
                     println!("- Give the group its owners again: see igra policy pin --help.");
                 }
                 if spec.backup.is_none() {
-                    println!("- Schedule backups again: see igra backup --help.");
+                    println!("- Enable backups again: see docs/guides/back-up-and-recover.md.");
                 }
                 for step in steps {
                     println!("- {step}");

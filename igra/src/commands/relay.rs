@@ -21,7 +21,7 @@ pub const EXAMPLES: &str = "Examples:
   ORIGIN_RPC=https://… igra relay --state relay.json --from-block 1200000 \\
     --mailbox 0x3a86… --tree-hook 0x7571… --sender 0x4bb8… --destination 7 \\
     --checkpoints s3://first/eu-central-1/igra --checkpoints https://second.example/igra \\
-    --url http://alpha:8080 --url http://beta:8080 --url http://gamma:8080 --access relay --require-proofs
+    --url http://alpha:8080 --url http://beta:8080 --url http://gamma:8080 --access relay
   igra relay --state relay.json --list
 
 The relayer runs until it is stopped, and resumes from its state file after a restart. You can run any number of
@@ -61,10 +61,9 @@ pub struct Relay {
     /// group's first message is older than the relayer
     #[arg(long, value_name = "NONCE")]
     unpaid_from: Option<u64>,
-    /// Do not believe a single member that reports an unknown message and claims to be too old to prove it. Pass this once
-    /// every member's signer has the method hyperlane.proof
-    #[arg(long)]
-    require_proofs: bool,
+    /// Has no effect. The operator passes it, because a relayer of 0.4 believes a member without a proof otherwise
+    #[arg(long = "require-proofs", hide = true)]
+    _require_proofs: bool,
     /// Serve /metrics, /health/live and /health/ready at this address
     #[arg(long, value_name = "IP:PORT")]
     metrics: Option<SocketAddr>,
@@ -124,7 +123,6 @@ impl Relay {
             poll: self.poll.into(),
             dismiss: self.dismiss,
             unpaid_from: self.unpaid_from.or(self.urls.allowed().greatest("unpaidFrom")),
-            require_proofs: self.require_proofs,
             metrics: self.metrics,
         };
         job.run().await

@@ -15,9 +15,7 @@ pub const EXAMPLES: &str = "Examples:
   igra show limits
   igra show statement --from 2026-11-01 --out november.xlsx
   igra show audit --payment invoice-17
-  igra show version
-
-The word `show` is optional.";
+  igra show version";
 
 #[derive(Debug, Subcommand)]
 pub enum Show {
@@ -25,7 +23,7 @@ pub enum Show {
     #[command(after_help = held::EXAMPLES)]
     Held(held::Held),
     /// Show the remaining amount of each spending limit.
-    #[command(alias = "budget", after_help = limits::EXAMPLES)]
+    #[command(after_help = limits::EXAMPLES)]
     Limits(limits::Limits),
     /// List the deposits, payments and fees of a period, with its opening and closing balances.
     #[command(after_help = statement::EXAMPLES)]

@@ -41,12 +41,6 @@ pub struct Veto {
 }
 
 impl Veto {
-    /// Released scripts pass an event key. A requester must not be able to fail them by choosing that key as an id.
-    pub fn preferring_key(self) -> Self {
-        let key = self.payment.as_ref().filter(|_| self.source.is_none()).and_then(|it| it.parse().ok());
-        Self { event: self.event.or(key), ..self }
-    }
-
     pub async fn run(self) -> Result<()> {
         let (mut contact, progress) = self.stop.open().await?;
         let event = match self.event {

@@ -22,7 +22,7 @@ pub async fn of_each(signers: &mut [Signer]) -> Vec<GroupAnswer> {
     Round::needing_majority_of(signers.len()).ask_each(signers, of).await.into_iter().flatten().collect()
 }
 
-/// Drops the signers that do not answer. Fails if none does, or if one is too old.
+/// Drops the signers that do not answer. Fails if none does.
 pub async fn of_those_who_answer(signers: &mut Vec<Signer>, progress: &Progress) -> Result<Vec<GroupAnswer>> {
     let answers = join_all(signers.iter_mut().map(of)).await;
     let (mut views, mut causes) = (Vec::new(), Vec::new());
@@ -51,7 +51,7 @@ pub async fn of_those_who_answer(signers: &mut Vec<Signer>, progress: &Progress)
 
 pub fn history(state: &MemberState) -> Result<&HistoryView> {
     state.history().with_context(|| {
-        format!("the signer version of {} is too old for this command: upgrade the group", state.member)
+        format!("{} reports no payment history: {}", state.member, igra_group::UPGRADE_FIRST)
     })
 }
 
@@ -68,6 +68,7 @@ pub fn sample(changes: serde_json::Value) -> GroupAnswer {
         "group": hash, "network": "simnet", "address": "", "threshold": 2, "quorum": 2, "members": [], "configDigest": hash,
         "policyDigest": hash, "epoch": 1, "promise": 0, "view": 0, "proposer": "", "nodeSynced": true, "balanceSompi": "0",
         "coins": 0, "spendableSompi": "0", "liveSessions": 0, "heldSessions": 0, "finalEvents": 0, "tags": [],
+        "administrators": [], "recipientNames": {},
     });
     json_patch::merge(&mut view, &changes);
     serde_json::from_value(view).unwrap()

@@ -7,7 +7,7 @@ use std::{
     time::{Duration, SystemTime},
 };
 
-use anyhow::{Context, Result};
+use anyhow::{Context, Result, anyhow};
 use igra_api::{
     Client, ErrorCode, Refusal,
     client::{Error, Token, Url},
@@ -16,6 +16,7 @@ use igra_api::{
     rpc,
 };
 use igra_crds::SignerGroup;
+use igra_group::{UPGRADE_FIRST, is_too_old};
 use serde::{Serialize, de::DeserializeOwned};
 use tokio::{
     task::JoinSet,
@@ -52,6 +53,10 @@ pub struct Signer {
 
 pub fn is_refusal(error: &anyhow::Error, code: impl Code) -> bool {
     error.downcast_ref().is_some_and(|refusal: &Refusal| refusal.is(code))
+}
+
+fn is_unreadable(error: &anyhow::Error) -> bool {
+    matches!(error.downcast_ref(), Some(Error::Unreadable(_)))
 }
 
 /// Asks one member after the other until one answers. That one is asked first next time.
@@ -116,7 +121,19 @@ impl Signer {
         route: Route<In, Out>,
         request: &In,
     ) -> Result<Out> {
-        self.patiently(async |client| client.call(route.clone(), request).await).await
+        match self.patiently(async |client| client.call(route.clone(), request).await).await {
+            Err(error) if is_refusal(&error, ErrorCode::NotFound) || is_unreadable(&error) => {
+                Err(self.too_old().await.unwrap_or(error))
+            }
+            response => response,
+        }
+    }
+
+    /// Asked only after a call has failed, so that it delays and blocks no command that would work.
+    async fn too_old(&mut self) -> Option<anyhow::Error> {
+        let version =
+            self.patiently(async |client| client.call(routes::IDENTITY, &()).await).await.ok()?.version;
+        is_too_old(&version).then(|| anyhow!("{} runs version {version}: {UPGRADE_FIRST}", self.member))
     }
 
     /// For one of many pages. All callers through the API server share one rate limit, and this leaves them half of it.

@@ -37,7 +37,7 @@ use crate::{
 };
 
 /// A run that hangs keeps later ones from starting. The next run continues with the audit logs.
-pub const LONGEST_RUN: Duration = Duration::from_secs(3 * 3_600);
+const LONGEST_RUN: Duration = Duration::from_secs(3 * 3_600);
 
 /// What to back up, and where to. The fields are the flags of `igra backup`.
 pub struct BackupJob {

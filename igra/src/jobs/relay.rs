@@ -62,7 +62,6 @@ pub struct RelayerJob {
     pub poll: Duration,
     pub dismiss: Vec<HexBytes<32>>,
     pub unpaid_from: Option<u64>,
-    pub require_proofs: bool,
     pub metrics: Option<SocketAddr>,
 }
 
@@ -73,7 +72,6 @@ struct Relayer {
     locations: Vec<Location>,
     deliveries: Deliveries,
     members: MemberClients,
-    requires_proofs: bool,
     monitor: RelayerMonitor,
     /// The time and the text of the last member reports that lacked a valid proof.
     unconfirmed: Option<(Instant, String)>,
@@ -108,7 +106,6 @@ impl RelayerJob {
             deliveries: Deliveries::new(self.dismiss.clone()),
             monitor: RelayerMonitor::start(self.metrics).await?,
             members: MemberClients::new(self.urls.clone(), token),
-            requires_proofs: self.require_proofs,
             unconfirmed: None,
             undelivered: None,
             mismatch: None,
@@ -196,13 +193,8 @@ impl Relayer {
     ) -> Result<(RoundReports, Trust)> {
         let from = self.state.uncompared.as_ref().map_or(u32::MAX, |nonces| nonces.start);
         let (reports, trust) = self.members.reports(route, from, has_read_all).await?;
-        let report_check = ReportCheck {
-            route,
-            trust,
-            dismissed: &self.deliveries.dismissed,
-            requires_proofs: self.requires_proofs,
-            now: Instant::now(),
-        };
+        let report_check =
+            ReportCheck { route, trust, dismissed: &self.deliveries.dismissed, now: Instant::now() };
         let (round_reports, unconfirmed) =
             report_check.check_reports(&reports, &mut self.members, &mut self.state).await;
         let lines = Vec::from_iter(

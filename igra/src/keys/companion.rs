@@ -25,6 +25,7 @@ use crate::{
 const TOKEN: &str = "api.token";
 const ALLOW: &str = "ALLOW";
 const ORIGIN_RPC: &str = "ORIGIN_RPC";
+const PROXY: &str = "AWS_PROXY_URL";
 const REFILL_KEY: &str = "refill.key";
 /// These entries of `ALLOW` have an effect even if the SignerGroup has no such field.
 const LASTING: [&str; 2] = ["unpaidFrom=", "depth="];
@@ -66,9 +67,10 @@ impl Given {
             .collect()
     }
 
-    /// The ports of the S3 endpoints, except 443, which the operator always opens.
+    /// The ports of the proxy, or else of the S3 endpoints, except 443, which the operator always opens.
     pub fn egress_ports(&self) -> BTreeSet<u16> {
-        let endpoints = self.0.iter().filter(|(key, _)| key.starts_with("AWS_ENDPOINT_URL"));
+        let next_hop = if self.0.contains_key(PROXY) { PROXY } else { "AWS_ENDPOINT_URL" };
+        let endpoints = self.0.iter().filter(|(key, _)| key.starts_with(next_hop));
         let urls =
             endpoints.filter_map(|(_, url)| reqwest::Url::parse(&String::from_utf8_lossy(&url.0)).ok());
         urls.filter_map(|url| url.port_or_known_default()).filter(|port| ![0, 443].contains(port)).collect()

@@ -216,7 +216,7 @@ impl Credentials {
         match fs::read(&file).map(Zeroizing::new) {
             Ok(bytes) => Ok(Zeroizing::new(igra_config::text::decode(&bytes).trim().to_owned())),
             Err(error) if error.kind() == ErrorKind::NotFound => bail!(
-                "you have no token for this command on this machine: {} does not exist. `igra access{flag}` \
+                "you have no token for this command on this machine: {} does not exist. `igra access request{flag}` \
                  creates it, and prints an access request that the person who runs the group passes to \
                  `igra access grant{flag}`{}",
                 file.display(),

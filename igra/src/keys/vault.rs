@@ -212,7 +212,10 @@ pub mod tests {
 
     pub fn file(more: &str) -> Result<VaultFile> {
         let folder = tempfile::tempdir()?;
-        fs::write(folder.path().join("ca.pem"), "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n")?;
+        fs::write(
+            folder.path().join("ca.pem"),
+            "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n",
+        )?;
         fs::write(folder.path().join("vault.yaml"), format!("{SERVER}{more}"))?;
         VaultFile::read(&folder.path().join("vault.yaml"))
     }

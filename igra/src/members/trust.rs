@@ -38,7 +38,7 @@ impl Trust {
 
     /// The group's numbers as half of the members report them. The stricter half counts.
     pub fn agreed(lists: &[Reply<TakenMessages>], members: usize) -> Option<Self> {
-        let numbers = |list: &TakenMessages| (liars(list, members), list.members_needed);
+        let numbers = |list: &TakenMessages| (list.liars_tolerated, list.members_needed);
         let reported = lists.iter().map(|list| numbers(&list.value));
         let agreed =
             reported.filter(|it| count(lists, |list| numbers(list) == *it) >= Self::half_of(members));
@@ -112,12 +112,6 @@ fn witnesses(liars: usize, members: usize) -> usize {
     (liars + 1).max(members.min(2))
 }
 
-/// Signers of version 0.1 omit f, which reads as 0. It is at most 2q − n − 1, and that follows from n − q + 1.
-fn liars(list: &TakenMessages, members: usize) -> u8 {
-    let most = (members + 1).saturating_sub(list.members_needed.saturating_mul(2));
-    if list.liars_tolerated > 0 { list.liars_tolerated } else { u8::try_from(most).unwrap_or(u8::MAX) }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -155,16 +149,6 @@ mod tests {
     fn one_member_does_not_make_the_relayer_refuse_a_load_balancer_or_accept_one() {
         assert!(!Trust::tolerates_dishonest(&reporting(&[(2, 1), (2, 0), (2, 0)]), 3));
         assert!(Trust::tolerates_dishonest(&reporting(&[vec![(2, 0); 9], vec![(2, 1); 2]].concat()), 12));
-    }
-
-    #[test]
-    fn signers_that_omit_the_tolerated_liars_get_as_many_as_their_quorum_allows() {
-        for (members, liars) in [(3, 0), (4, 1), (5, 2)] {
-            let trust = Some(Trust::new(members, 2, liars));
-
-            assert_eq!(Trust::agreed(&reporting(&[(2, 0); 3]), members), trust);
-            assert_eq!(Trust::agreed(&reporting(&[(2, 0), (2, 0), (2, liars)]), members), trust);
-        }
     }
 
     #[test]

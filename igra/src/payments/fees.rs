@@ -46,8 +46,7 @@ pub async fn complete(signers: &mut [Signer], mut event: EventAnswer) -> EventAn
     event
 }
 
-/// The consolidations from a DAA score on whose outputs these transactions spend. None if no member can tell, as
-/// signers before 0.4 cannot.
+/// The consolidations from a DAA score on whose outputs these transactions spend. None if no member can tell.
 pub async fn consolidations(
     signers: &mut [Signer],
     transactions: BTreeSet<TransactionId>,

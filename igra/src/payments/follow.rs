@@ -34,7 +34,7 @@ const EVERY: Duration = Duration::from_millis(500);
 /// A payment that advances needs no explanation.
 const STALLED_AFTER: Duration = Duration::from_secs(10);
 
-/// The error for a request that is void. It omits the member's explanation, because older signers advise any new id.
+/// The error for a request that is void.
 #[derive(Debug, thiserror::Error)]
 #[error("the request is void, so it will never be paid. {0}")]
 pub struct Voided(pub String);

@@ -219,7 +219,7 @@ mod tests {
     fn an_id_stays_one_word_of_the_advised_command() {
         let advice = ReplacementSearch::of("desk", "a&b's").advice();
 
-        assert!(advice.contains(r"--replaces 'a&b'\''s' "), "{advice}");
+        assert!(advice.contains(r#"--replaces "a&b's" "#), "{advice}");
     }
 
     fn event(state: &str) -> EventAnswer {

@@ -62,7 +62,7 @@ impl Rules {
             let failure = failure.map(|error| format!(" ({})", in_words(error))).unwrap_or_default();
             bail!(
                 "fewer than {needed} members report the same policy{failure}. Try again when they respond and \
-                 have the same policy, upgrade older signers, or {ADVICE}"
+                 have the same policy, or {ADVICE}"
             );
         };
         let policy = PolicyFile::parse(Path::new("policy.yaml"), text.as_bytes())

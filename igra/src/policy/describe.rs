@@ -86,12 +86,8 @@ pub fn warnings(signed: &SignedPolicy, rules: &PolicyFile, old: Option<&SignedPo
 
 fn changed_reserve(rules: &PolicyFile, old: &PolicyFile) -> Option<String> {
     match (&rules.restrictions.reserve, &old.restrictions.reserve) {
-        (None, None) => None,
+        (_, None) => None,
         (Some(new), Some(old)) if new.address == old.address => None,
-        (Some(_), None) => Some(
-            "Note: a member that runs version 0.1 cannot read a policy with a reserve, and stops signing."
-                .to_owned(),
-        ),
         (_, Some(old)) => Some(format!(
             "Warning: this policy moves no funds out of the previous reserve {}. Keep its descriptor, and \
              have its owners empty it with `igra reserve lock` and `igra reserve take`.",

@@ -10,7 +10,7 @@ const KEEP: &str =
     "  {{- if .Values.crds.keep }}\n  annotations:\n    helm.sh/resource-policy: keep\n  {{- end }}\n";
 
 /// Writes the definitions to the given folders, or to standard output if there are none.
-pub fn write(out: Option<&Path>, chart: Option<&Path>) -> anyhow::Result<()> {
+pub(crate) fn write(out: Option<&Path>, chart: Option<&Path>) -> anyhow::Result<()> {
     for (name, text) in generated_files() {
         if let Some(out) = out {
             write_file(out, &name, &text)?;
@@ -26,7 +26,7 @@ pub fn write(out: Option<&Path>, chart: Option<&Path>) -> anyhow::Result<()> {
 }
 
 /// The text of a definition as a template of the chart. An annotation tells helm to keep the definition.
-pub fn for_chart(text: &str) -> String {
+pub(crate) fn for_chart(text: &str) -> String {
     let kept = text.replacen("metadata:\n", &format!("metadata:\n{KEEP}"), 1);
     ["{{- if .Values.crds.enabled }}\n", &kept, "{{- end }}\n"].concat()
 }

@@ -17,7 +17,7 @@ use crate::{
 };
 
 /// The address, the group id and the objects of each group in the text, as YAML with comments.
-pub fn plan(text: &str, signer_image: &str) -> anyhow::Result<String> {
+pub(crate) fn plan(text: &str, signer_image: &str) -> anyhow::Result<String> {
     let (groups, policies) = read(text)?;
     if groups.is_empty() {
         bail!("there is no SignerGroup in the file");

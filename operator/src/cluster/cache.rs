@@ -70,7 +70,7 @@ pub(crate) struct Watches {
 
 impl Watches {
     /// Starts the watches of each scope. A scope is a namespace, or `None` for the whole cluster.
-    pub fn start(client: &Client, scopes: &[Option<&str>], metrics: Arc<Metrics>) -> Self {
+    pub(crate) fn start(client: &Client, scopes: &[Option<&str>], metrics: Arc<Metrics>) -> Self {
         let mut this =
             Self { cache: Arc::new(Cache::new()), all: Scopes::default(), tasks: JoinSet::new(), metrics };
         let ours = format!("{MANAGED_BY_LABEL}={MANAGED_BY}");
@@ -140,30 +140,30 @@ impl Cache {
     }
 
     /// The groups that name this policy, also those that cannot be read.
-    pub fn users_of(&self, policy: &Key) -> Vec<Arc<FoundGroup>> {
+    pub(crate) fn users_of(&self, policy: &Key) -> Vec<Arc<FoundGroup>> {
         self.by_policy.with(policy).iter().filter_map(|group| self.groups.get(group)).collect()
     }
 
     /// The group's pods by member. If a member has two pods, it is the younger one.
-    pub fn pods(&self, group: &Key) -> BTreeMap<String, Pod> {
+    pub(crate) fn pods(&self, group: &Key) -> BTreeMap<String, Pod> {
         let mut pods = self.pods.all_of(group);
         pods.sort_by_key(|pod| pod.metadata.creation_timestamp.clone());
         pods.into_iter().filter_map(|pod| Some((pod.labels().get(MEMBER_LABEL)?.clone(), pod))).collect()
     }
 
-    pub fn pod(&self, key: &Key) -> Option<Pod> {
+    pub(crate) fn pod(&self, key: &Key) -> Option<Pod> {
         self.pods.get(key)
     }
 
     /// The StatefulSets of the group's members, without those of its companions.
-    pub fn member_sets(&self, group: &Key) -> Vec<DynamicObject> {
+    pub(crate) fn member_sets(&self, group: &Key) -> Vec<DynamicObject> {
         let mut sets = self.objects(Kind::StatefulSet, group);
         sets.retain(|set| set.labels().contains_key(MEMBER_LABEL));
         sets
     }
 
     /// Whether a signer of the group started from this ConfigMap, or may still do so.
-    pub fn is_start_config(&self, map: &str, group: &Key) -> bool {
+    pub(crate) fn is_start_config(&self, map: &str, group: &Key) -> bool {
         let started = |pod: &Pod| pod.annotations().get(START_CONFIG).is_some_and(|name| name == map);
         // Until its controller has seen the newest template, a StatefulSet may make a pod from an older one.
         let may_start = |set: &DynamicObject| {
@@ -172,21 +172,21 @@ impl Cache {
         self.pods.all_of(group).iter().any(started) || self.member_sets(group).iter().any(may_start)
     }
 
-    pub fn object(&self, kind: Kind, key: &Key) -> Option<DynamicObject> {
+    pub(crate) fn object(&self, kind: Kind, key: &Key) -> Option<DynamicObject> {
         self.objects[&kind].get(key)
     }
 
-    pub fn version(&self, kind: Kind, key: &Key) -> Option<String> {
+    pub(crate) fn version(&self, kind: Kind, key: &Key) -> Option<String> {
         self.objects[&kind].version(key)
     }
 
     /// All objects of a kind that have the group's label.
-    pub fn objects(&self, kind: Kind, group: &Key) -> Vec<DynamicObject> {
+    pub(crate) fn objects(&self, kind: Kind, group: &Key) -> Vec<DynamicObject> {
         self.objects[&kind].all_of(group)
     }
 
     /// The keys of these objects, which are quicker to get, and of the Services that the group has inherited.
-    pub fn keys(&self, kind: Kind, group: &Key) -> Vec<Key> {
+    pub(crate) fn keys(&self, kind: Kind, group: &Key) -> Vec<Key> {
         let mut keys = self.objects[&kind].keys_of(group);
         if kind == Kind::Service {
             keys.extend(self.inherited.with(group));

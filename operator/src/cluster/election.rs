@@ -43,7 +43,7 @@ pub(crate) struct Candidate {
 }
 
 impl Candidate {
-    pub fn new(client: Client, election: Election) -> Self {
+    pub(crate) fn new(client: Client, election: Election) -> Self {
         let now = Instant::now();
         Self {
             api: Api::namespaced(client, &election.namespace),
@@ -55,7 +55,7 @@ impl Candidate {
     }
 
     /// Returns when this replica is the leader.
-    pub async fn win(&mut self) {
+    pub(crate) async fn win(&mut self) {
         while self.attempt().await != Some(true) {
             let (now, expiry) = (Instant::now(), self.seen.1 + EXPIRY);
             sleep_until(if expiry > now { expiry.min(now + LOOK_EVERY) } else { now + LOOK_EVERY }).await;
@@ -63,7 +63,7 @@ impl Candidate {
     }
 
     /// Renews the Lease, and returns when this replica must stop leading.
-    pub async fn keep_leading(&mut self) {
+    pub(crate) async fn keep_leading(&mut self) {
         let mut began = self.renewed;
         loop {
             let deadline = self.renewed + GIVE_UP;
@@ -80,7 +80,7 @@ impl Candidate {
     }
 
     /// Frees the Lease if this replica has it, so that a standby does not have to wait.
-    pub async fn release(&self) {
+    pub(crate) async fn release(&self) {
         let release = async {
             let mut lease = self.api.get(&self.election.lease).await?;
             if lease.spec.get_or_insert_default().holder_identity.take().as_ref()

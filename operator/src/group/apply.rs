@@ -49,7 +49,7 @@ pub(crate) struct Applier<'a> {
 
 impl Applier<'_> {
     /// Makes the object equal to the intent. If it is equal already, no request is sent.
-    pub async fn apply(&self, intent: &Intent) -> Result<Applied, Error> {
+    pub(crate) async fn apply(&self, intent: &Intent) -> Result<Applied, Error> {
         if self.cache.version(intent.kind, &self.key().sibling(&intent.name)).is_none() {
             // No object has this version, so the request can create one but never takes one over. That saves asking first.
             let mut only_new = intent.object.clone();
@@ -65,7 +65,7 @@ impl Applier<'_> {
     }
 
     /// The object of this name, if there is one. Fails if it belongs to somebody else, because an apply would take it over.
-    pub async fn find(&self, kind: Kind, name: &str) -> Result<Option<DynamicObject>, Error> {
+    pub(crate) async fn find(&self, kind: Kind, name: &str) -> Result<Option<DynamicObject>, Error> {
         // The cache has only objects with our label.
         let found = match self.cache.object(kind, &self.key().sibling(name)) {
             Some(cached) => Some(cached),
@@ -83,7 +83,11 @@ impl Applier<'_> {
     }
 
     /// Like [`Self::apply`], for a caller that has the answer of [`Self::find`] already.
-    pub async fn apply_over(&self, intent: &Intent, live: Option<&DynamicObject>) -> Result<Applied, Error> {
+    pub(crate) async fn apply_over(
+        &self,
+        intent: &Intent,
+        live: Option<&DynamicObject>,
+    ) -> Result<Applied, Error> {
         let Some(live) = live else { return self.write(intent, &intent.object).await };
         let live_json = as_json(intent.kind, live);
         if restored::is_restored(&live_json) {
@@ -115,7 +119,7 @@ impl Applier<'_> {
     /// them when it restarts by itself.
     ///
     /// It looks only at the objects of one companion, or with `None` at all others.
-    pub async fn prune(&self, companion: Option<Role>, wanted: &[Intent]) -> Vec<Error> {
+    pub(crate) async fn prune(&self, companion: Option<Role>, wanted: &[Intent]) -> Vec<Error> {
         let is_in_scope = |key: &Key| Role::of_object(&self.group.name, &key.name) == companion;
         let mut errors = Vec::new();
         for kind in Kind::ALL.into_iter().filter(|kind| kind.is_owned()) {
@@ -137,7 +141,7 @@ impl Applier<'_> {
     }
 
     /// Whether this is the group's API Service, and a successor has taken it over.
-    pub fn is_handed_over(&self, intent: &Intent) -> bool {
+    pub(crate) fn is_handed_over(&self, intent: &Intent) -> bool {
         if intent.kind != Kind::Service || !intent.name.ends_with(API_SERVICE_SUFFIX) {
             return false;
         }
@@ -181,7 +185,7 @@ impl Applier<'_> {
 
     /// Has a member's pod replaced, if the group's pods are still those by which the rollout decided. The group's disruption
     /// budget may forbid that, and then it is tried again later.
-    pub async fn evict(&self, member: &str, pods: &BTreeMap<String, Pod>) -> Result<(), Error> {
+    pub(crate) async fn evict(&self, member: &str, pods: &BTreeMap<String, Pod>) -> Result<(), Error> {
         let Some(pod) = pods.get(member) else { return Ok(()) };
         let api: Api<Pod> = Api::namespaced(self.client.clone(), &self.group.namespace);
         for known in pods.values() {
@@ -197,7 +201,7 @@ impl Applier<'_> {
     }
 
     /// Has this pod replaced, but not a later one with the same name.
-    pub async fn evict_pod(&self, pod: &Pod, grace_period_seconds: Option<u32>) -> Result<(), Error> {
+    pub(crate) async fn evict_pod(&self, pod: &Pod, grace_period_seconds: Option<u32>) -> Result<(), Error> {
         let (name, namespace) = (pod.name_any(), &self.group.namespace);
         let same = Preconditions { uid: pod.metadata.uid.clone(), resource_version: None };
         let options =
@@ -240,7 +244,7 @@ impl Applier<'_> {
         self.owns(live) || controller(live).is_none() && is_labelled(&live.metadata, &self.group.name)
     }
 
-    pub fn key(&self) -> Key {
+    pub(crate) fn key(&self) -> Key {
         Key::new(&self.group.namespace, &self.group.name)
     }
 

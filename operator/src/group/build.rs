@@ -8,7 +8,7 @@ mod network;
 mod network_policy;
 pub(crate) mod object;
 #[cfg(test)]
-mod older_signers;
+mod previous_release;
 mod set;
 mod storage;
 mod workload;
@@ -394,7 +394,12 @@ mod tests {
     }
 
     fn with_vault(group: &mut Value) {
-        let vault = VaultSettings::new("https://vault:8200", "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n", "alpha", "alpha");
+        let vault = VaultSettings::new(
+            "https://vault:8200",
+            "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n",
+            "alpha",
+            "alpha",
+        );
         group["spec"]["members"][0]["local"]["vault"] = json!(vault);
     }
 

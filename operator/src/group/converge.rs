@@ -118,7 +118,7 @@ pub(crate) async fn deliver_policy(
 
 impl Outcome {
     /// The reason why the objects are not as they should be, if there is one.
-    pub fn trouble(&self) -> Option<Sync> {
+    pub(crate) fn trouble(&self) -> Option<Sync> {
         if !self.deleted_claims.is_empty() {
             return Some(Sync::ClaimDeleted(self.deleted_claims.join(", ")));
         }

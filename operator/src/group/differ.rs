@@ -16,7 +16,7 @@ use serde_json::{Map, Value};
 use crate::FIELD_MANAGER;
 
 /// Annotation with the hash of the intent that was applied last.
-pub const APPLIED: &str = "igra.dev/applied";
+pub(crate) const APPLIED: &str = "igra.dev/applied";
 
 /// The place in an entry of managedFields where the fields of a StatefulSet's pods are.
 pub(crate) const POD_FIELDS: &str = "/f:spec/f:template/f:spec";
@@ -38,12 +38,12 @@ pub fn sign(object: &mut Value) {
 }
 
 /// A short hash of a text.
-pub fn hash_text(text: &str) -> String {
+pub(crate) fn hash_text(text: &str) -> String {
     blake3::hash(text.as_bytes()).to_hex()[..16].to_owned()
 }
 
 /// Whether the live object is as the intent says, so that no request is needed.
-pub fn is_applied(intent: &Value, live: &Value) -> bool {
+pub(crate) fn is_applied(intent: &Value, live: &Value) -> bool {
     let managers = live["metadata"]["managedFields"].as_array();
     managers.is_some_and(|managers| managers.iter().any(is_ours)) && first_difference(intent, live).is_none()
 }
@@ -53,7 +53,7 @@ pub(crate) fn is_ours(entry: &Value) -> bool {
 }
 
 /// The dotted path of the first field whose value in the live object is not that of the intent.
-pub fn first_difference(intent: &Value, live: &Value) -> Option<String> {
+pub(crate) fn first_difference(intent: &Value, live: &Value) -> Option<String> {
     let mut expected = Cow::Borrowed(intent);
     for (pointer, managed) in ADJUSTABLE {
         if let (Some(wanted), Some(found)) = (intent.pointer(pointer), live.pointer(pointer))
@@ -86,7 +86,7 @@ fn is_managed_by_others(live: &Value, field: &str) -> bool {
 
 /// The dotted path of a field that somebody added to a StatefulSet's pods and that the intent does not have. An apply
 /// leaves such fields alone. Another container, a command or a variable could be used to read the member's key.
-pub fn foreign_pod_field(intent: &Value, live: &Value) -> Option<String> {
+pub(crate) fn foreign_pod_field(intent: &Value, live: &Value) -> Option<String> {
     let pod = intent.pointer("/spec/template/spec")?;
     live["metadata"]["managedFields"].as_array()?.iter().find_map(|entry| {
         let fields = entry["fieldsV1"].pointer(POD_FIELDS)?;

@@ -17,13 +17,13 @@ pub(crate) struct Extras {
 
 impl Extras {
     /// Keeps the error, so that the reconcile is repeated.
-    pub fn failed(&mut self, error: Error) -> ConditionValue {
+    pub(crate) fn failed(&mut self, error: Error) -> ConditionValue {
         let verdict = (ConditionStatus::False, Reason::ApplyFailed, error.to_string());
         self.errors.push(error);
         verdict
     }
 
-    pub fn look_again(&self) -> Option<Duration> {
+    pub(crate) fn look_again(&self) -> Option<Duration> {
         self.waits.then_some(Duration::from_secs(15))
     }
 }

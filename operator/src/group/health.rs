@@ -7,7 +7,7 @@ use std::{net::SocketAddr, time::Duration};
 
 use igra_api::{CheckStatus, Client, HealthCheck, routes};
 use igra_config::health::{
-    ABLE, BALANCE, ChainRead, GOSSIP, KASPA_NODE, LAG, OWNERS, POLICY, POLICY_HASH, REACHED, REMEDY, RESERVE,
+    ABLE, BALANCE, ChainRead, GOSSIP, KASPA_NODE, LAG, OWNERS, POLICY, POLICY_HASH, REMEDY, RESERVE,
     TOKENS_REFUSED, VAULT,
 };
 use igra_crds::ReserveStatus;
@@ -68,8 +68,7 @@ impl Health {
             version: version.filter(short),
             policy_hash: detail(POLICY, POLICY_HASH).as_str().map(str::to_owned).filter(short),
             is_pinned: find(OWNERS).is_some(),
-            // Older signers report only whom they reach.
-            able: [ABLE, REACHED].iter().find_map(|list| Vec::deserialize(detail(GOSSIP, list)).ok()),
+            able: Vec::deserialize(detail(GOSSIP, ABLE)).ok(),
             balance: detail(KASPA_NODE, BALANCE)
                 .as_str()
                 .filter(|_| knows_coins)
@@ -85,7 +84,7 @@ impl Health {
     }
 
     /// Whether the check with this name fails or warns.
-    pub fn has_trouble(&self, check: &str) -> bool {
+    pub(crate) fn has_trouble(&self, check: &str) -> bool {
         self.troubles.iter().any(|found| found.name == check)
     }
 
@@ -99,7 +98,7 @@ impl Health {
     }
 
     /// Whether the signer still accepts tokens that its file may not have any more.
-    pub fn refuses_tokens(&self) -> bool {
+    pub(crate) fn refuses_tokens(&self) -> bool {
         self.troubles.iter().any(|check| check.message.starts_with(TOKENS_REFUSED))
     }
 
@@ -114,7 +113,7 @@ impl Health {
     }
 
     /// Whether a new answer is worth a write of the status, which has shown this one for `age`.
-    pub fn is_outdated_by(&self, new: &Self, age: Duration) -> bool {
+    pub(crate) fn is_outdated_by(&self, new: &Self, age: Duration) -> bool {
         let Self {
             version,
             policy_hash,
@@ -236,9 +235,8 @@ mod tests {
     #[test]
     fn a_reserve_in_which_only_time_passes_causes_no_write() {
         let health = |balance: &str, time: &str| {
-            let mut reserve = ReserveStatus::default();
-            reserve.balance = Some(balance.to_owned());
-            reserve.next_refill = Some(format!("2027-01-01T{time}Z"));
+            let (balance, next_refill) = (Some(balance.to_owned()), Some(format!("2027-01-01T{time}Z")));
+            let reserve = ReserveStatus { balance, next_refill, ..ReserveStatus::default() };
             Health { reserve: Some(Box::new(reserve)), ..Health::default() }
         };
         let writes = |new, age| health("9 KAS", "12:00:00").is_outdated_by(&new, age);

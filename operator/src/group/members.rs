@@ -163,7 +163,7 @@ impl Line {
     }
 
     /// Whether this check of the member's signer fails or warns.
-    pub fn has_trouble(&self, check: &str) -> bool {
+    pub(crate) fn has_trouble(&self, check: &str) -> bool {
         self.health.as_ref().is_some_and(|health| health.has_trouble(check))
     }
 

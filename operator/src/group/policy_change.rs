@@ -22,7 +22,7 @@ const OTHER_TRUST: &str = "the owners, the Kaspa nodes or the signed group setti
 
 impl Operator {
     /// It comes before the policy is written, so a crash in between repeats the Event and does not lose it.
-    pub async fn announce_policy(&self, group: &SignerGroup, new: &PolicyFile, signed: &str) {
+    pub(crate) async fn announce_policy(&self, group: &SignerGroup, new: &PolicyFile, signed: &str) {
         let (maps, text) = (self.cache.objects(Kind::ConfigMap, &Key::of(group)), new.to_yaml());
         let own = maps.iter().filter(|map| is_controlled_by(map, &group.uid().unwrap_or_default()));
         let delivered = Vec::from_iter(own.filter_map(|map| {

@@ -16,7 +16,7 @@ pub fn canonical(text: &str) -> Option<String> {
 }
 
 /// Whether `one` is larger than `other`. False if one of them is not a quantity.
-pub fn is_larger(one: &str, other: &str) -> bool {
+pub(crate) fn is_larger(one: &str, other: &str) -> bool {
     parse(one).zip(parse(other)).is_some_and(|((one, _), (other, _))| one > other)
 }
 

@@ -79,7 +79,6 @@ pub(crate) async fn reconcile_group(
         Some(group) => {
             (converge::apply_all(&operator.applier(group), &observed, &pods, turn).await, Sync::UpToDate)
         }
-        None if object.spec.paused => (Outcome::default(), Sync::Paused),
         None => (Outcome::default(), if is_disabled { Sync::Disabled } else { Sync::Nothing }),
     };
     if let Some(text) = &policy_text
@@ -209,7 +208,7 @@ fn next_look(facts: &Facts<'_>) -> Option<Duration> {
 }
 
 impl Operator {
-    pub fn note_failure(&self, Key { namespace, name }: &Key, error: &Error, wait: Duration) {
+    pub(crate) fn note_failure(&self, Key { namespace, name }: &Key, error: &Error, wait: Duration) {
         self.metrics.error(error.class());
         let class = error.class().as_str();
         tracing::warn!(namespace, name, class, wait_s = wait.as_secs(), %error, "could not reconcile");

@@ -35,7 +35,7 @@ use crate::{
 };
 
 impl Operator {
-    pub async fn member_lines(
+    pub(crate) async fn member_lines(
         &self,
         object: &SignerGroup,
         pods: &BTreeMap<String, Pod>,
@@ -71,7 +71,7 @@ impl Operator {
     }
 
     /// Writes the status if it has changed, and Events about the change. Returns false if the group has changed meanwhile.
-    pub async fn report(
+    pub(crate) async fn report(
         &self,
         group: &FoundGroup,
         old: Option<&SignerGroupStatus>,
@@ -87,7 +87,7 @@ impl Operator {
         Ok(true)
     }
 
-    pub async fn publish_events(&self, reference: ObjectReference, events: Vec<events::Event>) {
+    pub(crate) async fn publish_events(&self, reference: ObjectReference, events: Vec<events::Event>) {
         // A recorder that lives longer would keep each Event in memory for minutes, and count a later one with the same reason
         // as a repetition although it may be about another member.
         let recorder = Recorder::new(self.client.clone(), FIELD_MANAGER.into());
@@ -103,7 +103,7 @@ impl Operator {
 
     /// Writes nothing and returns false if the object has changed since it was read. So a group that was made again under
     /// its old name never gets the old address.
-    pub async fn write_status<K>(
+    pub(crate) async fn write_status<K>(
         &self,
         cache: &ResourceCache<K>,
         object: &K,

@@ -3,7 +3,6 @@
 mod conditions;
 pub(crate) mod events;
 pub(crate) mod facts;
-mod paused;
 mod policy;
 pub(crate) mod summary;
 #[cfg(test)]
@@ -68,7 +67,7 @@ pub fn status(facts: &Facts<'_>) -> SignerGroupStatus {
         reserve: reserve(facts.lines),
         policy_in_force: policy::in_force(facts),
         known_sources: policy::known_sources(facts),
-        conditions: summarised(conditions::all(facts).into_iter().chain(paused::condition(facts)).map(stamp)),
+        conditions: summarised(conditions::all(facts).into_iter().map(stamp)),
         members,
         operator: None,
     }
@@ -126,7 +125,7 @@ fn settings(line: &Line, rollout: Option<&Step>, old: Option<&SignerGroupStatus>
 }
 
 /// The status of a group that this version of the operator cannot read.
-pub fn unreadable_group(why: &InvalidObject, old: &Value) -> SignerGroupStatus {
+pub(crate) fn unreadable_group(why: &InvalidObject, old: &Value) -> SignerGroupStatus {
     let conditions =
         summarised([ConditionType::Valid, ConditionType::Ready].map(|type_| unreadable(type_, why)));
     SignerGroupStatus {
@@ -140,7 +139,7 @@ pub fn unreadable_group(why: &InvalidObject, old: &Value) -> SignerGroupStatus {
 }
 
 /// The status of a policy that this version of the operator cannot read.
-pub fn unreadable_policy(why: &InvalidObject) -> GroupPolicyStatus {
+pub(crate) fn unreadable_policy(why: &InvalidObject) -> GroupPolicyStatus {
     GroupPolicyStatus {
         observed_generation: why.metadata.generation,
         conditions: summarised(

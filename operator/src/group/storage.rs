@@ -57,7 +57,7 @@ impl Claim {
 }
 
 /// The settings to write. Kubernetes lets a claim grow, and allows no other change.
-pub fn to_write(wanted: &Storage, claim: Option<&Claim>) -> Storage {
+pub(crate) fn to_write(wanted: &Storage, claim: Option<&Claim>) -> Storage {
     match claim {
         None => wanted.clone(),
         Some(claim) if claim.must_grow(wanted) => {

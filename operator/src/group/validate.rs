@@ -116,7 +116,7 @@ impl ValidGroup {
     }
 
     /// How many members run in other clusters.
-    pub fn remote_count(&self) -> usize {
+    pub(crate) fn remote_count(&self) -> usize {
         self.members.len() - self.local_members().count()
     }
 }
@@ -200,13 +200,13 @@ pub fn policy_file(spec: &SignerGroupSpec, policy: Option<&GroupPolicy>) -> Opti
 }
 
 /// How many seconds a member may take to get ready with new settings.
-pub fn rollout_deadline(spec: &SignerGroupSpec) -> Option<i64> {
+pub(crate) fn rollout_deadline(spec: &SignerGroupSpec) -> Option<i64> {
     let text = spec.rollout.as_ref()?.deadline.as_deref()?;
     policy::seconds(text).and_then(|seconds| i64::try_from(seconds).ok())
 }
 
 /// The problem of a group whose policy cannot be read.
-pub fn unreadable_policy(object: &SignerGroup, why: &InvalidObject) -> Problem {
+pub(crate) fn unreadable_policy(object: &SignerGroup, why: &InvalidObject) -> Problem {
     let name = &object.spec.policy_ref.name;
     Problem {
         field: "spec.policyRef.name".to_owned(),

@@ -53,7 +53,7 @@ pub(crate) fn wallet_of(group: &Group) -> Digest {
 
 impl Wallets {
     /// Notes a group that has changed or is gone. A group that cannot be read keeps the wallet that it was known to have.
-    pub fn note(&self, key: &Key, found: Option<&FoundGroup>) {
+    pub(crate) fn note(&self, key: &Key, found: Option<&FoundGroup>) {
         let mut holders = locked(&self.holders);
         let Some(found) = found else {
             holders.remove(key);
@@ -84,7 +84,7 @@ impl Wallets {
     }
 
     /// The group that has this wallet, as `namespace/name`, if it is another one.
-    pub fn taken_by(&self, wallet: Digest, object: &SignerGroup) -> Option<String> {
+    pub(crate) fn taken_by(&self, wallet: Digest, object: &SignerGroup) -> Option<String> {
         let holders = locked(&self.holders);
         let same = self.by_wallet.with(&wallet).into_iter().filter_map(|key| holders.get_key_value(&key));
         let (key, first) = same.min_by_key(|(_, holder)| &holder.seniority)?;

@@ -78,7 +78,6 @@ pub(super) async fn ask(
         409 if refused.is(ErrorCode::PaymentUnknown) => MemberResponse::Unconfirmed { event: named()? },
         409 => MemberResponse::Conflict { event: named()? },
         404 if refused.is(ErrorCode::UnknownEvent) => MemberResponse::Absent { why: refusal.message, event },
-        404 => bail!("its signer is too old to support this query"),
         422 if question == Question::Look => MemberResponse::Never(refusal),
         // The source may still come, and a dispute may end.
         403 => MemberResponse::Absent { why: refusal.message, event },

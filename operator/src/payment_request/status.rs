@@ -141,7 +141,6 @@ fn next_state(
             // A void goes through the same states as a payment, and must not look like one.
             let is_voiding = known.is_voiding() && known.state != SessionState::Void;
             let state = if is_voiding { VOIDING.to_owned() } else { known.state_name() };
-            // Older signers advise any new id for a void.
             let why = if state == VOID { void_message(request, &known) } else { visible(known.why()) };
             let event = Some(known.event.to_string());
             let refusal =
@@ -276,7 +275,7 @@ pub fn unreadable(why: &InvalidObject) -> PaymentRequestStatus {
 }
 
 /// Whether the status names an event, which means that the group has one with the request's id.
-pub fn was_taken(request: &PaymentRequest) -> bool {
+pub(crate) fn was_taken(request: &PaymentRequest) -> bool {
     request.status.as_ref().is_some_and(|status| status.event.is_some())
 }
 
@@ -314,7 +313,7 @@ pub(crate) fn needs_attention(status: &PaymentRequestStatus) -> bool {
 }
 
 /// The longer nothing has changed, the less often the signers are asked.
-pub fn next_look(status: &PaymentRequestStatus, now: Timestamp) -> Duration {
+pub(crate) fn next_look(status: &PaymentRequestStatus, now: Timestamp) -> Duration {
     let since = status.conditions.first().map_or(now, |paid| paid.last_transition_time.0);
     let latest = if status.state == PENDING { LATEST_WHILE_PENDING } else { LATEST };
     (now.duration_since(since).unsigned_abs() / 4).clamp(SOONEST, latest)

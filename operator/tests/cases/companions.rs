@@ -241,7 +241,7 @@ async fn wrong_reserve(stage: &Stage) -> Result<()> {
     with_operator(stage, &ground, case).await
 }
 
-/// `igra backup --schedule` creates objects with these names.
+/// `igra backup --schedule` of 0.4 has created objects with these names.
 async fn cron_job(stage: &Stage) -> Result<()> {
     let ground = declare(stage, "companions-cron").await?;
     let (name, create) = ("treasury-backup", PostParams::default());

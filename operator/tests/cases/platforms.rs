@@ -108,7 +108,9 @@ async fn ipv6() -> Result<()> {
 
     stage.with_operator(ground.condition("treasury", "Synced", "True", "UpToDate")).await?;
 
-    let files = ground.api::<ConfigMap>().get("treasury-alpha").await?.data.context("no settings")?;
+    let maps = ground.api::<ConfigMap>().list(&Default::default()).await?.into_iter();
+    let files =
+        maps.filter_map(|map| map.data).find(|it| it.contains_key("config.yaml")).context("no settings")?;
     let config: Value = serde_yaml::from_str(&files["config.yaml"])?;
     let listen = ["gossip", "api", "admin"].map(|part| config[part]["listen"].clone());
     ensure!(listen == ["[::]:31120", "[::]:8080", "[::]:9090"], "{listen:?}");

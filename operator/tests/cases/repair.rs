@@ -345,12 +345,11 @@ async fn paused(stage: &Stage) -> Result<()> {
             ground
                 .merge::<SignerGroup>("treasury", json!({"spec": {"paused": true, "suspend": false}}))
                 .await?;
-            ground.condition("treasury", "Paused", "True", "Paused").await?;
-            ground.condition("treasury", "Synced", "Unknown", "Paused").await?;
+            ground.condition("treasury", "Synced", "Unknown", "ReconcileDisabled").await?;
             let replicas = sets.get("treasury-alpha").await?.spec.and_then(|spec| spec.replicas);
             ensure!(replicas == Some(0), "changed while paused: {replicas:?}");
             ground.merge::<SignerGroup>("treasury", json!({"spec": {"paused": false}})).await?;
-            ground.condition("treasury", "Paused", "False", "NotPaused").await?;
+            ground.condition("treasury", "Synced", "True", "UpToDate").await?;
             ground.condition("treasury", "Synced", "True", "UpToDate").await?;
             let replicas = sets.get("treasury-alpha").await?.spec.and_then(|spec| spec.replicas);
             ensure!(replicas == Some(1), "{replicas:?}");

@@ -1,4 +1,4 @@
-//! Tests that the types of `igra-api` read the responses of each release, and those of a later version.
+//! Tests that the types of `igra-api` read the responses of the last release, and those of a later version.
 
 use igra_api::{EventAnswer, GroupAnswer, Identity, Open};
 use serde::{Serialize, de::DeserializeOwned};
@@ -20,7 +20,7 @@ fn no_field_of_a_released_response_is_lost() {
 
 #[test]
 fn a_halt_stays_readable_among_codes_and_fields_of_a_later_version() {
-    let mut group = frozen::value(&frozen::today("releases/0.1-third/answers.json"))["group"].take();
+    let mut group = frozen::value(&frozen::today("releases/0.4/answers.json"))["group"].take();
     group["halt"] = json!({"cause": "meteor", "text": "a later alarm", "since": 5});
     group["members"][0]["trouble"] = json!("asleep");
     group["quarantine"] = json!({"causes": ["moon"], "since": 5, "tag": null, "missing": []});
@@ -31,24 +31,6 @@ fn a_halt_stays_readable_among_codes_and_fields_of_a_later_version() {
     assert_eq!(read.halt.as_ref().unwrap().text, "a later alarm");
     assert_eq!(read.members[0].trouble, Some(Open::Unknown(json!("asleep"))));
     assert!(read.quarantine.is_some());
-}
-
-#[test]
-fn a_renamed_field_is_read_under_either_name() {
-    for (utxos, approvals) in [("unwashed", "sealed"), ("unswept", "envelope")] {
-        let mut group = frozen::value(&frozen::today("releases/0.1-first/answers.json"))["group"].take();
-        let missing = json!([{"missing": "coins", utxos: 2, "of": 3}]);
-        group["quarantine"] = json!({"causes": ["store_empty"], "since": 5, "tag": null, "missing": missing});
-        let id = "11".repeat(32);
-        group["members"][0]["equivocations"] =
-            json!([{"promise": 1, "first": id, "second": id, "utc": 5, approvals: [null, "ab"]}]);
-
-        let read: GroupAnswer = serde_json::from_value(group).unwrap();
-
-        let missing = &read.quarantine.as_ref().and_then(Open::known).unwrap().missing;
-        assert_eq!(*missing, [igra_core::Missing::Coins { unswept: 2, of: 3 }]);
-        assert_eq!(read.members[0].equivocations[0].envelope, [None, Some("ab".to_owned())]);
-    }
 }
 
 fn assert_survives<T: Serialize + DeserializeOwned>(response: &Value) {

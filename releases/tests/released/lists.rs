@@ -9,6 +9,21 @@ use crate::frozen;
 
 pub type Names = BTreeSet<String>;
 
+/// The names that are gone on purpose, each with a part of its place. The changelog must have their replacements.
+const REMOVED: [(&str, &str); 11] = [
+    ("igra backup", "--schedule"),
+    ("igra backup", "--credentials"),
+    ("igra backup", "--print"),
+    ("igra-signer keygen", "--format"),
+    ("igra-signer keygen", "--secret-name"),
+    ("igra-signer keygen", "--namespace"),
+    ("igra-sim", "--sabotage"),
+    ("/metrics", "igra_held_events"),
+    ("/metrics", "igra_stopped"),
+    ("", "sealed"),
+    ("", "unwashed"),
+];
+
 /// The places of a list with their names. Lines without indent are places, and share the indented names below them.
 pub fn read(release: &Path, list: &str) -> Vec<(String, Names)> {
     let mut places = Vec::new();
@@ -22,19 +37,39 @@ pub fn read(release: &Path, list: &str) -> Vec<(String, Names)> {
     places
 }
 
-/// Fails with all places and names of this list that are missing today, in any release.
+/// Fails with all places and names of this list that are missing today.
 pub fn assert_all_kept(list: &str, mut today: impl FnMut(&Path, &str) -> Option<Names>) {
     let mut gone = Vec::new();
     for release in frozen::having("names") {
         for (place, names) in read(&release, list) {
             let at = format!("{}: {place}", release.file_name().unwrap().display());
             match today(&release, &place) {
-                Some(kept) => gone.extend(names.difference(&kept).map(|name| format!("{at}: {name}"))),
+                Some(kept) => gone.extend(
+                    names
+                        .difference(&kept)
+                        .filter(|name| !is_removed(&place, name))
+                        .map(|name| format!("{at}: {name}")),
+                ),
                 None => gone.push(at),
             }
         }
     }
     assert!(gone.is_empty(), "released, and gone today:\n{}", gone.join("\n"));
+}
+
+fn is_removed(place: &str, name: &str) -> bool {
+    let has = |removed: &str| name.split(['.', ':', '=', '[']).any(|part| part == removed);
+    REMOVED.iter().any(|(at, removed)| place.contains(at) && has(removed))
+}
+
+#[test]
+fn the_changelog_has_each_removed_name() {
+    let changelog = frozen::text(&frozen::today("CHANGELOG.md"));
+    let table = changelog.split("### Removed names").nth(1).unwrap().split("\n#").next().unwrap();
+
+    for (_, name) in REMOVED {
+        assert!(table.contains(name), "{name}");
+    }
 }
 
 /// `.path`, `.path:type` and `.path=value` for each field of a JSON schema. References point into `root`.

@@ -1,9 +1,8 @@
-//! Tests that today's programs open everything that a release wrote, and still have all of its names.
+//! Tests that today's programs open everything that a release wrote, and still have the names of the last one.
 
 mod client;
 mod commands;
 mod frozen;
-mod keygen;
 mod keys;
 mod kubernetes;
 mod labels;

@@ -1,4 +1,4 @@
-//! Tests that today's members and those of each release read each other's messages.
+//! Tests that today's members and those of the last release read each other's messages.
 
 use igra_releases::samples;
 

@@ -61,7 +61,7 @@ fn a_signer_on_a_released_store_has_every_metric_admin_route_and_printed_field()
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn a_signer_at_work_has_the_other_metrics_and_the_deprecated_ones_count() {
+async fn a_signer_at_work_has_the_other_metrics() {
     let block_interval = Some(Duration::from_millis(200));
     let node = Node::start(NodeOptions { block_interval, ..NodeOptions::default() }).await.unwrap();
     let recipient = fresh_address();
@@ -72,7 +72,7 @@ async fn a_signer_at_work_has_the_other_metrics_and_the_deprecated_ones_count() 
     let pay = async |id| {
         alpha.api.post_event(&ApiClient::request(Fleet::SOURCE, id, &recipient, kas(20))).await.unwrap()
     };
-    metrics_with(&alpha.api, &["igra_held_events 0", "igra_stopped 0"]).await;
+    metrics_with(&alpha.api, &["igra_halted 0"]).await;
 
     pay("first").await;
     metrics_with(&alpha.api, &["igra_event_phase_duration_seconds_count{phase=\"accepted\"} 1"]).await;
@@ -86,7 +86,7 @@ async fn a_signer_at_work_has_the_other_metrics_and_the_deprecated_ones_count() 
             .arg(&alpha.config_file),
     );
 
-    let text = metrics_with(&alpha.api, &["igra_held_events 1", "igra_stopped 1"]).await;
+    let text = metrics_with(&alpha.api, &["igra_open_events{state=\"held\"} 1", "igra_halted 1"]).await;
     lists::assert_all_kept("metrics-at-work.txt", |_, _| Some(lists::of_metrics(&text)));
     fleet.stop().await.unwrap();
 }

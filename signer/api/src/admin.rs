@@ -41,8 +41,6 @@ pub struct HaltAnswer {
     /// new reason to `text`.
     pub halt: Option<Halt>,
     /// The names of all members, so that a caller with only the role `halt` can halt the others.
-    // Version 0.1 omits it.
-    #[serde(default)]
     pub members: Vec<String>,
 }
 

@@ -292,7 +292,7 @@ impl EventAnswer {
         Self { known: Some(answer.is_known()), ..answer }
     }
 
-    /// The value of `known`, also for an older member that omits it in `GET /v1/events/{key}`.
+    /// The value of `known`, which only some routes set.
     pub fn is_known(&self) -> bool {
         let is_paid = self.kind.as_ref().is_some_and(|kind| *kind == ProposalKind::Pay);
         let has_request = self.source.is_some() || self.amount_sompi.is_some() || self.payload_hash.is_some();

@@ -97,11 +97,9 @@ pub struct GroupAnswer {
     /// The tags that the group's transactions carry for members in quarantine.
     pub tags: BTreeSet<Tag>,
     /// The public keys of the policy administrators whose signed commands this member currently accepts.
-    #[serde(default)]
     pub administrators: BTreeSet<String>,
     /// The address of each recipient that has a name in the policy. During a timelock, only those on which the new and
     /// the previous policy agree. Empty while the member waits for an administrator to confirm the owners' policy.
-    #[serde(default)]
     pub recipient_names: BTreeMap<String, String>,
     /// The group's reserve. During a timelock, that of the previous policy. Absent if the policy in force has none.
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -138,7 +136,6 @@ pub struct MemberAnswer {
     /// What a connected member reports about its halt and its Kaspa node. No member bases a decision on it.
     pub health: Option<MemberHealth>,
     /// Whether the member reports that it is in quarantine.
-    #[serde(default)]
     pub quarantined: bool,
     /// The first reason why the member would not sign a payment now. Null if it would.
     pub trouble: Option<Open<Trouble>>,

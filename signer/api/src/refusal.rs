@@ -175,7 +175,7 @@ impl Refusal {
     }
 }
 
-/// `igra` runs commands in the pods of released signers too, so this text must stay.
+/// `igra` runs commands in the pods of 0.4 too, so this text must stay.
 const COMMAND_ERROR: &str = "the signer refuses (";
 
 /// Every code that a refusal can have, sorted.

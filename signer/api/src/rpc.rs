@@ -73,7 +73,6 @@ pub struct Delivered {
     pub delivered: bool,
     #[serde(rename = "final")]
     pub is_final: bool,
-    #[serde(default)]
     pub cancelled: bool,
     pub transaction: Option<TransactionId>,
 }
@@ -90,8 +89,7 @@ pub struct TakenMessages {
     pub member: String,
     /// n − q + 1: every possible quorum includes one of this many members.
     pub members_needed: usize,
-    /// How many dishonest members the group tolerates. Signers of version 0.1 omit it.
-    #[serde(default)]
+    /// How many dishonest members the group tolerates.
     pub liars_tolerated: u8,
 }
 

@@ -80,7 +80,7 @@ pub struct Config {
     pub log_settings_file: Option<PathBuf>,
     /// Copies of the audit log outside the database. See docs/reference/audit.md#copies.
     ///
-    /// The key is left out if it has only defaults, so that signers of an earlier version can read the file.
+    /// The key is left out if it has only defaults, so that signers of 0.4 can read the file.
     #[serde(default, skip_serializing_if = "AuditConfig::is_default")]
     pub audit: AuditConfig,
     /// Ways to receive payment requests other than the HTTP API.

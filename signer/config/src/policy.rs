@@ -50,7 +50,7 @@ pub struct PolicyFile {
     pub fee: FeeRule,
     /// How payments are batched into one transaction.
     ///
-    /// The key is left out if it says nothing, so that signers of an older version can read the file.
+    /// The key is left out if it says nothing, so that the signed text of a policy keeps its bytes.
     #[serde(skip_serializing_if = "BatchRule::is_empty")]
     pub batch: BatchRule,
     /// Lets the group consolidate UTXOs while no allowed payment is waiting.

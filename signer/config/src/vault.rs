@@ -12,7 +12,6 @@ const MAX_NAME_BYTES: usize = 255;
 /// A Vault server, and one member's role and transit key in it. Nothing in it is secret.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-#[non_exhaustive]
 pub struct VaultSettings {
     /// The server's URL: `https://host` or `https://host:port`.
     pub address: String,

@@ -89,6 +89,7 @@
 //!
 //! The examples in `signer/core/examples` continue from here and show complete payments.
 #![deny(missing_docs)]
+#![warn(unreachable_pub)]
 
 mod coordinator;
 mod facts;

@@ -54,7 +54,6 @@ impl<R: Rules> Coordinator<R> {
         coordinator.clock.note_wall_clock(now);
         coordinator.join_parts(&mut records);
         coordinator.load_signing_records(&mut records);
-        coordinator.recall_release();
         coordinator.update_is_migrating();
         coordinator.quarantine_at_start(warnings, records.is_behind);
         coordinator.count_hellos();
@@ -72,13 +71,13 @@ impl<R: Rules> Coordinator<R> {
         let (mut out, mut archive) =
             (Out::default(), records.journal.take().map(Archive::of).unwrap_or_default());
         out.enter_epoch(records.epoch.saturating_add(1));
-        out.write_all(records.index.drain(..).map(|row| archive.keep(row)));
+        out.write_all(records.repairs.drain(..).map(|row| archive.keep(row)));
         Self {
             events: Events::restore(records, &archive, setup.now.monotonic),
             policy: PolicyInForce::restore(policy, records.baseline.take(), take(&mut records.source_names)),
             rulings: Rulings::restore(records, setup.group.id()),
             chain: Chain::restore(take(&mut records.chain), records.cursor, records.settled_below),
-            gaps: Gaps::restore(records, &mut out),
+            gaps: Gaps::restore(records),
             proposals: Proposals::default(),
             signing_records: SigningRecords::default(),
             marks: Marks::restore(records.mark),
@@ -108,7 +107,7 @@ impl<R: Rules> Coordinator<R> {
             }
         }
         self.recall_spent();
-        self.policy.restore_volumes(take(&mut records.volumes), &mut self.archive, &mut self.out);
+        self.policy.restore_volumes(take(&mut records.volumes));
     }
 
     /// Loads the signing records that still bind this signer, with their proposals and signed transactions.

@@ -16,7 +16,7 @@ pub(super) struct RequestSource {
 }
 
 impl RequestSource {
-    pub fn new(api: &ApiSource, known: &[Approver]) -> Result<Self, VerifierError> {
+    pub(crate) fn new(api: &ApiSource, known: &[Approver]) -> Result<Self, VerifierError> {
         let key = |name: &String| {
             let approver = known.iter().find(|approver| approver.name == *name);
             let key = approver.and_then(PublicKey::of).ok_or_else(|| VerifierError(name.clone()))?;
@@ -30,12 +30,12 @@ impl RequestSource {
         })
     }
 
-    pub fn is_enough_alone(&self, name: &str) -> bool {
+    pub(crate) fn is_enough_alone(&self, name: &str) -> bool {
         self.needed == 1 && self.approvers.contains_key(name)
     }
 
     /// The request's valid signatures by this source's approvers, renamed to the approvers' names in this policy.
-    pub fn known_approvals(&self, signed: &SignedRequest, hash: &[u8; 32]) -> Vec<Approval> {
+    pub(crate) fn known_approvals(&self, signed: &SignedRequest, hash: &[u8; 32]) -> Vec<Approval> {
         let of = |(name, key): (&String, &PublicKey)| {
             let own = signed.approvals.iter().find(|approval| key.verifies(hash, &approval.signature))?;
             Some(Approval { approver: name.clone(), signature: own.signature })
@@ -44,7 +44,7 @@ impl RequestSource {
     }
 
     /// Every approval must be valid, and there must be enough. The encoding ensures that no approver is there twice.
-    pub fn check_approvals(&self, signed: &SignedRequest, hash: &[u8; 32]) -> Result<(), VerifyError> {
+    pub(crate) fn check_approvals(&self, signed: &SignedRequest, hash: &[u8; 32]) -> Result<(), VerifyError> {
         for approval in &signed.approvals {
             let Some(key) = self.approvers.get(&approval.approver) else {
                 let message = format!("{:?} is not an approver of this source", approval.approver);

@@ -77,7 +77,7 @@ impl Delivery {
 }
 
 impl<'a> Packet<'a> {
-    pub fn parse(bytes: &'a [u8]) -> Result<Self, VerifyError> {
+    pub(crate) fn parse(bytes: &'a [u8]) -> Result<Self, VerifyError> {
         let fields = || {
             let mut reader = ByteReader { rest: bytes.strip_prefix(&[VERSION])? };
             Some(Self {
@@ -97,7 +97,7 @@ impl<'a> Packet<'a> {
     }
 
     /// Finds the source with this packet's route.
-    pub fn source<'s>(
+    pub(crate) fn source<'s>(
         &self,
         sources: &'s [(String, LayerZeroSource)],
     ) -> Result<&'s (String, LayerZeroSource), VerifyError> {
@@ -109,7 +109,7 @@ impl<'a> Packet<'a> {
     }
 
     /// Checks the proof, and returns the payment that the packet asks for.
-    pub fn verify(
+    pub(crate) fn verify(
         &self,
         attestations: &[Attestation],
         source: &LayerZeroSource,

@@ -4,6 +4,7 @@
 //! verifies it by itself. The sources are signed requests, [`hyperlane`] and [`layerzero`]. Clients send a [`Submission`]:
 //! alone, in a file, or by [`rpc`]. `docs/reference/sources.md` says what each source trusts.
 #![deny(missing_docs)]
+#![warn(unreachable_pub)]
 
 mod approvals;
 mod bytes;

@@ -69,7 +69,6 @@ pub struct List {
 
 /// A list, and the warnings about its file that a payer should see.
 #[derive(Debug)]
-#[non_exhaustive]
 pub struct Reading {
     /// The payments.
     pub list: List,
@@ -95,7 +94,7 @@ pub struct Line {
 /// Why no line of a list can be read.
 #[derive(Debug, thiserror::Error)]
 pub enum ListError {
-    /// The file begins like a ZIP archive, an old Excel workbook or UTF-32 text.
+    /// The text has a NUL, as a ZIP archive, an old Excel workbook and UTF-32 text do.
     #[error(
         "the file is an unsupported or password-protected workbook, or is not a text file: save it as \
          \"CSV UTF-8\""
@@ -135,7 +134,6 @@ pub enum ListError {
     #[error(
         "the columns {first} and {second} may both have the {role}: choose one with --{role}-column NAME"
     )]
-    #[non_exhaustive]
     TwoCandidates {
         /// `id`, `address` or `amount`.
         role: &'static str,
@@ -159,7 +157,6 @@ pub enum ListError {
     #[error(
         "{name} is not the header or letter of exactly one column. The header has these columns: {columns}"
     )]
-    #[non_exhaustive]
     UnknownColumn {
         /// The header or letter that the user has chosen.
         name: String,

@@ -10,30 +10,30 @@ use secp256k1::{Message, SECP256K1, SecretKey};
 use crate::{ProvenEvent, Submission, Verifier, VerifyCode, VerifyError, evm};
 
 const EXAMPLES: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../docs/examples");
-pub const NOW: UnixSeconds = UnixSeconds(1_800_000_000);
+pub(crate) const NOW: UnixSeconds = UnixSeconds(1_800_000_000);
 
-pub fn policy() -> PolicyFile {
+pub(crate) fn policy() -> PolicyFile {
     PolicyFile::load(Path::new(EXAMPLES).join("policy.yaml")).unwrap()
 }
 
 /// Ethereum's Python libraries have encoded and signed the examples, so they do not repeat a mistake of this crate.
-pub fn example(name: &str) -> Submission {
+pub(crate) fn example(name: &str) -> Submission {
     Submission::parse(&std::fs::read(Path::new(EXAMPLES).join(format!("{name}.json"))).unwrap()).unwrap()
 }
 
-pub fn verify(policy: &PolicyFile, submission: Submission) -> Result<ProvenEvent, VerifyCode> {
+pub(crate) fn verify(policy: &PolicyFile, submission: Submission) -> Result<ProvenEvent, VerifyCode> {
     code(Verifier::new(&group(), policy).unwrap().verify_submission(submission, NOW))
 }
 
-pub fn code<T>(result: Result<T, VerifyError>) -> Result<T, VerifyCode> {
+pub(crate) fn code<T>(result: Result<T, VerifyError>) -> Result<T, VerifyCode> {
     result.map_err(|error| error.code)
 }
 
-pub fn validator(secret: u8) -> HexBytes<20> {
+pub(crate) fn validator(secret: u8) -> HexBytes<20> {
     evm::address(&key(secret).public_key(SECP256K1))
 }
 
-pub fn sign(secret: u8, hash: &[u8; 32]) -> Vec<u8> {
+pub(crate) fn sign(secret: u8, hash: &[u8; 32]) -> Vec<u8> {
     let signature = SECP256K1.sign_ecdsa_recoverable(&Message::from_digest(evm::digest(hash)), &key(secret));
     let (id, r_and_s) = signature.serialize_compact();
     [&r_and_s[..], &[27 + id.to_i32() as u8]].concat()
@@ -43,7 +43,7 @@ pub fn sign(secret: u8, hash: &[u8; 32]) -> Vec<u8> {
 type Spoil = fn(&mut Vec<u8>);
 
 /// Mistakes in a set of signatures, each with its refusal.
-pub const SPOILED: [(Spoil, VerifyCode); 4] = [
+pub(crate) const SPOILED: [(Spoil, VerifyCode); 4] = [
     (high_s, VerifyCode::InvalidSignature),
     (one_signer_twice, VerifyCode::DuplicateSigner),
     (|proof| proof.truncate(proof.len() - 65), VerifyCode::TooFewSignatures),
@@ -51,7 +51,7 @@ pub const SPOILED: [(Spoil, VerifyCode); 4] = [
 ];
 
 /// The bytes with one of them changed, for each position.
-pub fn each_byte_changed(bytes: &[u8]) -> impl Iterator<Item = crate::Bytes> {
+pub(crate) fn each_byte_changed(bytes: &[u8]) -> impl Iterator<Item = crate::Bytes> {
     (0..bytes.len()).map(|at| crate::Bytes([&bytes[..at], &[bytes[at] ^ 1], &bytes[at + 1..]].concat()))
 }
 

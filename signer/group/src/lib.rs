@@ -29,6 +29,7 @@
 //! # Ok::<(), igra_group::GroupError>(())
 //! ```
 #![deny(missing_docs)]
+#![warn(unreachable_pub)]
 
 mod amount;
 mod digest;

@@ -79,7 +79,7 @@ enum Stored {
 }
 
 impl Restrictions {
-    /// Whether there is no rule. Files and digests then leave them out, and earlier versions can read the policy.
+    /// Whether there is no rule. Files and digests then leave them out.
     pub fn is_empty(&self) -> bool {
         *self == Self::default()
     }

@@ -1,7 +1,7 @@
 //! Keeps a member's keys in a file outside of its cluster, encrypted with a passphrase.
 
 use std::{
-    fs::{self, File, OpenOptions},
+    fs::{self, OpenOptions},
     io::{self, ErrorKind, Write},
     os::unix::fs::OpenOptionsExt,
     path::{Path, PathBuf},

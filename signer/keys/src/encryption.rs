@@ -24,7 +24,7 @@ pub(crate) struct EncryptedSecret {
 }
 
 impl EncryptedSecret {
-    pub fn new(secret: &[u8], password: &str) -> Self {
+    pub(crate) fn new(secret: &[u8], password: &str) -> Self {
         let (salt, nonce): ([u8; 16], [u8; 24]) = OsRng.r#gen();
         let cipher =
             cipher(password, &salt, [MEMORY_KIB, PASSES, LANES.into()]).expect("our own costs are valid");
@@ -33,7 +33,7 @@ impl EncryptedSecret {
     }
 
     /// `None` if the password is wrong, or the fields were changed.
-    pub fn decrypt(&self, password: &str, lanes: u8) -> Option<Zeroizing<Vec<u8>>> {
+    pub(crate) fn decrypt(&self, password: &str, lanes: u8) -> Option<Zeroizing<Vec<u8>>> {
         let (bytes, salt) = (hex::decode(&self.cipher).ok()?, hex::decode(&self.salt).ok()?);
         let (nonce, ciphertext) = bytes.split_first_chunk::<24>()?;
         let cipher = cipher(password, &salt, [MEMORY_KIB, PASSES, lanes.into()])?;

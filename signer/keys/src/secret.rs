@@ -1,7 +1,7 @@
 //! Makes, reads and writes the 32 secret bytes of a key.
 
 use std::{
-    fs::{self, File, OpenOptions},
+    fs::{self, OpenOptions},
     io::{ErrorKind, Write},
     os::unix::fs::{MetadataExt, OpenOptionsExt, PermissionsExt, chown},
     path::Path,
@@ -63,7 +63,7 @@ impl Secret {
     }
 
     /// The same secret, with the current time as its date of first use.
-    pub fn born_now(self) -> Self {
+    pub(crate) fn born_now(self) -> Self {
         self.born_at(SystemTime::now())
     }
 
@@ -241,8 +241,7 @@ mod tests {
     fn a_pin_replaces_the_file_behind_a_link_and_changes_nothing_else() {
         for password in [None, Some("right")] {
             let (folder, secret) = (tempfile::tempdir().unwrap(), Secret::generate(Network::Testnet10));
-            let [file, link] =
-                ["signing.key", "link"].map(|name| folder.path().join(name));
+            let [file, link] = ["signing.key", "link"].map(|name| folder.path().join(name));
             secret.write_with(&file, password).unwrap();
             fs::set_permissions(&file, fs::Permissions::from_mode(0o640)).unwrap();
             std::os::unix::fs::symlink(&file, &link).unwrap();

@@ -2,6 +2,7 @@
 //!
 //! Every function here is pure. The references are docs/reference/deposits.md and docs/reference/reserve.md.
 #![deny(missing_docs)]
+#![warn(unreachable_pub)]
 
 pub mod deposit;
 mod p2sh;

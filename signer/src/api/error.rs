@@ -18,36 +18,36 @@ use crate::{
 
 /// An error response. The `frame` middleware writes its body, because only that layer knows the request id.
 #[derive(Clone, Debug, PartialEq)]
-pub struct ApiError {
+pub(super) struct ApiError {
     pub status: StatusCode,
     pub refusal: Box<Refusal>,
 }
 
 impl ApiError {
-    pub fn new(status: StatusCode, code: impl Code, message: impl Into<String>) -> Self {
+    pub(super) fn new(status: StatusCode, code: impl Code, message: impl Into<String>) -> Self {
         Self { status, refusal: Box::new(Refusal::new(status.as_u16(), code, message)) }
     }
 
     /// A field of the request is wrong.
-    pub fn bad_request(code: impl Code, field: &str, message: impl Into<String>) -> Self {
+    pub(crate) fn bad_request(code: impl Code, field: &str, message: impl Into<String>) -> Self {
         Self::new(StatusCode::BAD_REQUEST, code, message).with("field", field)
     }
 
     /// The query or the body does not have the form that the route expects.
-    pub fn malformed(message: impl Into<String>) -> Self {
+    pub(super) fn malformed(message: impl Into<String>) -> Self {
         Self::new(StatusCode::BAD_REQUEST, VerifyCode::MalformedRequest, message)
     }
 
-    pub fn forbidden(message: impl Into<String>) -> Self {
+    pub(super) fn forbidden(message: impl Into<String>) -> Self {
         Self::new(StatusCode::FORBIDDEN, ErrorCode::Forbidden, message)
     }
 
     /// The core has ignored an admin command.
-    pub fn nothing_to_do(why: &Ignored, message: &str) -> Self {
+    pub(super) fn nothing_to_do(why: &Ignored, message: &str) -> Self {
         Self::new(StatusCode::CONFLICT, ErrorCode::NothingToDo, message).with("why", why.as_str())
     }
 
-    pub fn unknown_event() -> Self {
+    pub(super) fn unknown_event() -> Self {
         Self::new(
             StatusCode::NOT_FOUND,
             ErrorCode::UnknownEvent,
@@ -55,12 +55,12 @@ impl ApiError {
         )
     }
 
-    pub fn lacks_role(role: Role) -> Self {
+    pub(crate) fn lacks_role(role: Role) -> Self {
         let role = role.as_str();
         Self::forbidden(format!("the token lacks the role {role}")).with("role", role)
     }
 
-    pub fn halted(halt: &Halt) -> Self {
+    pub(super) fn halted(halt: &Halt) -> Self {
         let message = "the signer is halted and accepts no payment requests";
         Self::new(StatusCode::SERVICE_UNAVAILABLE, ErrorCode::Stopped, message)
             .with("cause", halt.cause.as_str())
@@ -68,7 +68,7 @@ impl ApiError {
     }
 
     /// The group has moved to a successor. `this` advises the caller what to do there.
-    pub fn moved(group: &GroupView, this: &str) -> Self {
+    pub(super) fn moved(group: &GroupView, this: &str) -> Self {
         let message = format!("the group has moved to {}: {this}", group.successor_in_words());
         let error = Self::new(StatusCode::GONE, ErrorCode::GroupMoved, message);
         group
@@ -78,7 +78,7 @@ impl ApiError {
     }
 
     /// A source has reached its limit of open payment requests. Some of them finish soon, so the client should retry.
-    pub fn too_many_waiting(source: &str, allowed: usize) -> Self {
+    pub(super) fn too_many_waiting(source: &str, allowed: usize) -> Self {
         let message = format!(
             "the limit of {allowed} open payment requests is reached: try again when some of them are paid"
         );
@@ -87,13 +87,13 @@ impl ApiError {
             .with("allowed", allowed)
     }
 
-    pub fn with(mut self, name: &str, value: impl Into<Value>) -> Self {
+    pub(super) fn with(mut self, name: &str, value: impl Into<Value>) -> Self {
         self.refusal.details.insert(name.to_owned(), value.into());
         self
     }
 
     /// For error responses from libraries, which have only a status.
-    pub fn of_status(status: StatusCode) -> Self {
+    pub(crate) fn of_status(status: StatusCode) -> Self {
         let (code, message) = match status {
             StatusCode::NOT_FOUND => (ErrorCode::NotFound, "no route has this path"),
             StatusCode::METHOD_NOT_ALLOWED => {
@@ -119,11 +119,11 @@ impl ApiError {
     }
 
     /// The error as JSON, for one item of a JSON-RPC batch or of a file in `events.folder`.
-    pub fn of_item(self) -> Value {
+    pub(super) fn of_item(self) -> Value {
         json!(self.refusal)
     }
 
-    pub fn body(self, timestamp: String, request_id: &str) -> Value {
+    pub(super) fn body(self, timestamp: String, request_id: &str) -> Value {
         let Refusal { code, message, details, .. } = *self.refusal;
         json!({"code": code, "message": message, "timestamp": timestamp, "requestId": request_id, "details": details})
     }
@@ -146,7 +146,7 @@ impl From<VerifyError> for ApiError {
 
 impl ApiError {
     /// The policy denies a payment to this recipient.
-    pub fn denied(denial: Denial, recipient: Option<&str>) -> Self {
+    pub(super) fn denied(denial: Denial, recipient: Option<&str>) -> Self {
         let code = denial.code;
         let igra_api::Denial { rule, actual, allowed, .. } = igra_api::Denial::new(denial, recipient);
         // For a deadline, both values are Unix seconds. For a cancel, `allowed` is the time of the cancel.

@@ -48,12 +48,12 @@ enum Delay {
 }
 
 impl Folder {
-    pub fn new(path: PathBuf, api: Api) -> Self {
+    pub(crate) fn new(path: PathBuf, api: Api) -> Self {
         Self { path, api, seen: BTreeMap::new() }
     }
 
     /// Processes the files that have not changed since the last scan. Returns the reason for each file that must wait.
-    pub async fn scan(&mut self) -> io::Result<Vec<String>> {
+    pub(crate) async fn scan(&mut self) -> io::Result<Vec<String>> {
         for name in [WORKING, DONE, REJECTED] {
             fs::create_dir_all(self.path.join(name)).await?;
             if fs::symlink_metadata(self.path.join(name)).await?.is_symlink() {

@@ -88,7 +88,7 @@ enum PageMode<'a> {
 }
 
 /// Responds with the status page, or with an error page.
-pub async fn show(
+pub(crate) async fn show(
     State(api): State<Api>,
     Query(query): Query<BTreeMap<String, String>>,
     headers: HeaderMap,

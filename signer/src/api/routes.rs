@@ -58,7 +58,7 @@ impl FromRef<Shared> for Api {
     }
 }
 
-pub fn router() -> Router<Shared> {
+pub(super) fn router() -> Router<Shared> {
     let all = [
         // The page checks access itself, because it also accepts a password and shows errors as HTML.
         serve_unguarded(routes::PAGE, page::show),

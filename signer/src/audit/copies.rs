@@ -49,7 +49,7 @@ impl<W: Write> Copies<W> {
     ///
     /// # Errors
     /// A copy could not be written. The next call continues after its last entry.
-    pub fn write_up_to(&mut self, newest: u64) -> Result<(), CopyError> {
+    pub(crate) fn write_up_to(&mut self, newest: u64) -> Result<(), CopyError> {
         let files = self.files.as_mut().map_or(Ok(()), |files| files.write_up_to(newest));
         let stdout = self.stdout.as_mut().map_or(Ok(()), |stdout| stdout.write_up_to(newest));
         files?;

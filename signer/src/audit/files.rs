@@ -108,7 +108,7 @@ impl Files {
     /// # Errors
     /// The folder or a file cannot be read or written, or the disk is nearly full. The next call continues after the
     /// last complete line.
-    pub fn write_up_to(&mut self, newest: u64) -> Result<(), FilesError> {
+    pub(crate) fn write_up_to(&mut self, newest: u64) -> Result<(), FilesError> {
         if !std::mem::take(&mut self.is_placed) {
             let missing = self.first_missing();
             self.next = missing.map_err(|source| FilesError::Read { dir: self.dir.clone(), source })?;

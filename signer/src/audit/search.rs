@@ -40,7 +40,7 @@ pub struct Found {
 
 /// Selects the audit entries about one payment request, including those that name only one of its proposals.
 #[derive(Clone, Debug)]
-pub struct EventFilter {
+pub(crate) struct EventFilter {
     event: EventKey,
     proposals: BTreeSet<ProposalId>,
 }
@@ -69,12 +69,12 @@ impl Search {
 }
 
 impl EventFilter {
-    pub fn new(event: EventKey) -> Self {
+    pub(crate) fn new(event: EventKey) -> Self {
         Self { event, proposals: BTreeSet::new() }
     }
 
     /// Whether this entry is about the request. Pass the entries in the order of the log.
-    pub fn is_in(&mut self, value: &[u8]) -> bool {
+    pub(crate) fn is_in(&mut self, value: &[u8]) -> bool {
         let Some(AuditEntry { fact, .. }) = AuditEntry::read(value) else { return false };
         if let AuditFact::Signed { proposal } = &fact {
             return self.proposals.contains(proposal);
@@ -90,7 +90,7 @@ impl EventFilter {
 }
 
 /// Finds the first entry that was written at this time or later, by binary search.
-pub fn first_since(store: &StoreReader, since: UnixSeconds) -> Result<u64, StoreError> {
+pub(crate) fn first_since(store: &StoreReader, since: UnixSeconds) -> Result<u64, StoreError> {
     let is_older = |number| {
         let entry = store.value(Family::Audit, &AuditEntry::key(number))?;
         Ok::<_, StoreError>(

@@ -48,7 +48,7 @@ impl<W: Write> Stdout<W> {
     ///
     /// # Errors
     /// Writing to standard output fails. The next call repeats the lines of the last page.
-    pub fn write_up_to(&mut self, newest: u64) -> Result<(), StdoutError> {
+    pub(crate) fn write_up_to(&mut self, newest: u64) -> Result<(), StdoutError> {
         for _ in 0..PAGES_AT_ONCE {
             let Some((lines, next)) = line::page(&self.store, self.next, newest) else {
                 return Ok(());

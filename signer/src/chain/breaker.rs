@@ -69,7 +69,7 @@ impl Default for BreakerSettings {
 
 impl BreakerState {
     /// The value for the metric `igra_breaker_state`: 0 closed, 1 trial, 2 open.
-    pub fn as_gauge(self) -> i64 {
+    pub(crate) fn as_gauge(self) -> i64 {
         self as i64
     }
 }

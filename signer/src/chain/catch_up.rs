@@ -19,13 +19,13 @@ pub(super) struct CatchUp {
 }
 
 impl CatchUp {
-    pub fn after(daa_score: u64) -> Self {
+    pub(super) fn after(daa_score: u64) -> Self {
         let now = Instant::now();
         Self { from: daa_score, read: ChainRead::of(0, 1), blocks: 0, since: now, reported: now }
     }
 
     /// Counts `blocks` more blocks. The signer has now reached `daa_score`, and the node is at `virtual_daa`.
-    pub fn add(&mut self, blocks: usize, daa_score: u64, virtual_daa: u64) {
+    pub(super) fn add(&mut self, blocks: usize, daa_score: u64, virtual_daa: u64) {
         self.blocks += blocks;
         self.read = ChainRead::of(daa_score.saturating_sub(self.from), virtual_daa.saturating_sub(self.from));
         if self.reported.elapsed() > REPORT_INTERVAL {
@@ -35,7 +35,7 @@ impl CatchUp {
         }
     }
 
-    pub fn end(self, blocks: usize) {
+    pub(super) fn end(self, blocks: usize) {
         let (blocks, seconds) = (self.blocks + blocks, self.since.elapsed().as_secs());
         tracing::info!(target: LOG, blocks, seconds, "the chain is read up to its last block");
     }

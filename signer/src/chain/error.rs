@@ -72,7 +72,6 @@ pub enum NodeError {
     /// The node responds, but it receives no new blocks, or it is behind the signer's cursor.
     #[error("Kaspa node {endpoint} {how}")]
     #[strum(serialize = "not_ready")]
-    #[non_exhaustive]
     Lagging {
         /// The URL of the node.
         endpoint: String,
@@ -119,7 +118,7 @@ impl NodeError {
     }
 
     /// Whether the node responded, even if the response is unusable.
-    pub fn is_answer(&self) -> bool {
+    pub(crate) fn is_answer(&self) -> bool {
         match self {
             Self::Rejected | Self::Unreachable { .. } | Self::Silent { .. } => false,
             Self::Refused { refusal, .. } => *refusal != Refusal::Connection,

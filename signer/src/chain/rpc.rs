@@ -127,7 +127,7 @@ impl Node {
     }
 
     /// Makes no more calls to the nodes for which this returns false.
-    pub fn allow_only(&self, is_allowed: impl Fn(&str) -> bool) {
+    pub(crate) fn allow_only(&self, is_allowed: impl Fn(&str) -> bool) {
         for endpoint in self.endpoints.iter() {
             endpoint.is_forbidden.store(!is_allowed(&endpoint.url), Ordering::Relaxed);
         }

@@ -15,7 +15,7 @@ use crate::{
     cli::{Output, connect::Target},
 };
 
-pub const CANCEL_EXAMPLES: &str = "Examples:
+pub(crate) const CANCEL_EXAMPLES: &str = "Examples:
   igra-signer cancel --reason \"sent twice by mistake\" 4f0c…
   kubectl exec treasury-alpha-0 -- igra-signer cancel --reason \"sent twice by mistake\" 4f0c…
 
@@ -23,7 +23,7 @@ This command affects one member only, and the other members can still pay the re
 members. The group then voids the request with a transaction. If the payment is still due, use
 `igra pay --replaces ID`, which waits for the void and pays only once.";
 
-pub const FORBID_EXAMPLES: &str = "Examples:
+pub(crate) const FORBID_EXAMPLES: &str = "Examples:
   igra-signer forbid --reason \"anna: paid by hand as refund-7\" 4f0c…
 
 The signatures of a refused request or bridge message stay valid, so a later policy could allow the payment. Run
@@ -32,7 +32,7 @@ this command on each member, and wait until the state is `void` before you make 
 The event key is `details.event` in the API's refusal, or a Hyperlane message id without 0x. The signer cannot
 detect a wrong key, so check by sending the request again: the response must be `cancelled` or `void`.";
 
-pub const LOST_EXAMPLES: &str = "Examples:
+pub(crate) const LOST_EXAMPLES: &str = "Examples:
   igra-signer lost --reason \"the exchange spent its deposit again; block 8d21… shows it\" 4f0c…
   kubectl exec treasury-alpha-0 -- igra-signer lost --reason \"the exchange spent its deposit again\" 4f0c…
 
@@ -49,7 +49,7 @@ The request may be paid twice if the UTXOs reappear, or if the transaction that 
 chain first, on other Kaspa nodes too, or in a block explorer that keeps the full history. The signer refuses the
 command until the UTXOs have been missing for the group's `final` depth, which is about an hour on mainnet.";
 
-pub const PAID_EXAMPLES: &str = "Examples:
+pub(crate) const PAID_EXAMPLES: &str = "Examples:
   igra-signer paid --reason \"anna: transaction 8d21… is in the explorer\" 4f0c…
   kubectl exec treasury-alpha-0 -- igra-signer paid --reason \"anna: transaction 8d21… is in the explorer\" 4f0c…
 
@@ -61,7 +61,7 @@ history. The command also applies to a `disputed` request, whose denial names th
 If the transaction is there and pays the request, run this command on each member. The request then counts as
 paid. If you are wrong, the payment is never made.";
 
-pub const QUARANTINE_EXAMPLES: &str = "Examples:
+pub(crate) const QUARANTINE_EXAMPLES: &str = "Examples:
   igra-signer quarantine status
   igra-signer quarantine rejoin --reason \"anna: moved to the new host, and wiped the old one\"
   igra-signer quarantine confirm --reason \"anna: the freeze and both cancels are repeated\"
@@ -115,7 +115,7 @@ and freeze that the database has lost, and then run one of these commands on eac
 
 /// An admin command about one payment request.
 #[derive(Debug, Args)]
-pub struct ForEvent {
+pub(super) struct ForEvent {
     #[command(flatten)]
     order: AdminCommand,
     /// The request's event key (64 hex digits)
@@ -124,7 +124,7 @@ pub struct ForEvent {
 }
 
 #[derive(Debug, Subcommand)]
-pub enum Quarantine {
+pub(super) enum Quarantine {
     /// Shows whether the signer is quarantined, why, and the progress of the recovery sweep.
     #[command(after_help = QUARANTINE_EXAMPLES)]
     Status(Status),
@@ -143,7 +143,7 @@ pub enum Quarantine {
 }
 
 #[derive(Debug, Args)]
-pub struct RestoreStop {
+pub(super) struct RestoreStop {
     #[command(flatten)]
     target: Target,
     /// The name of the guardian who signed the veto or freeze
@@ -157,7 +157,7 @@ pub struct RestoreStop {
 }
 
 #[derive(Debug, Args)]
-pub struct Status {
+pub(super) struct Status {
     #[command(flatten)]
     pub target: Target,
     #[arg(long, value_enum, default_value_t)]
@@ -165,7 +165,7 @@ pub struct Status {
 }
 
 #[derive(Debug, Args)]
-pub struct AdminCommand {
+pub(super) struct AdminCommand {
     #[command(flatten)]
     pub target: Target,
     #[command(flatten)]
@@ -174,7 +174,7 @@ pub struct AdminCommand {
 
 /// The reason of an admin command. It is kept and shown forever.
 #[derive(Debug, Args)]
-pub struct ReasonFlags {
+pub(super) struct ReasonFlags {
     /// The reason, which is recorded permanently for later review
     #[arg(long, value_name = "TEXT")]
     pub reason: String,
@@ -184,7 +184,7 @@ pub struct ReasonFlags {
 
 impl ForEvent {
     /// Sends the admin command, and prints the request's new state.
-    pub async fn send(self, route: Route<AdminRequest, EventAnswer>) -> anyhow::Result<()> {
+    pub(super) async fn send(self, route: Route<AdminRequest, EventAnswer>) -> anyhow::Result<()> {
         let AdminCommand { target, why } = self.order;
         let event = target.call(route.of(self.event).verbatim(), &AdminRequest::new(why.reason)).await?;
         match (why.output, event.typed.explanation) {
@@ -196,7 +196,7 @@ impl ForEvent {
 }
 
 impl Quarantine {
-    pub async fn run(self) -> anyhow::Result<()> {
+    pub(super) async fn run(self) -> anyhow::Result<()> {
         let fields = ["quarantine", "interventions"];
         match self {
             Self::Status(Status { target, output }) => {
@@ -228,13 +228,17 @@ impl Quarantine {
 }
 
 impl Status {
-    pub async fn show(&self, fields: &[&str]) -> anyhow::Result<()> {
+    pub(super) async fn show(&self, fields: &[&str]) -> anyhow::Result<()> {
         show(&part(&self.target.connect().await?.group().await?.json, fields), self.output)
     }
 }
 
 impl AdminCommand {
-    pub async fn send(self, route: Route<AdminRequest, GroupAnswer>, fields: &[&str]) -> anyhow::Result<()> {
+    pub(super) async fn send(
+        self,
+        route: Route<AdminRequest, GroupAnswer>,
+        fields: &[&str],
+    ) -> anyhow::Result<()> {
         let group = self.target.call(route.verbatim(), &AdminRequest::new(self.why.reason)).await?;
         show(&part(&group.json, fields), self.why.output)?;
         advise_on_lost_history(&group.typed);
@@ -249,12 +253,12 @@ fn advise_on_lost_history(group: &GroupAnswer) {
 }
 
 /// Picks the member's name and these fields from a response about the group.
-pub fn part(group: &Value, fields: &[&str]) -> Value {
+pub(super) fn part(group: &Value, fields: &[&str]) -> Value {
     let named = ["member"].iter().chain(fields);
     named.map(|field| ((*field).to_owned(), group[*field].clone())).collect::<serde_json::Map<_, _>>().into()
 }
 
-pub fn show(value: &Value, output: Output) -> anyhow::Result<()> {
+pub(super) fn show(value: &Value, output: Output) -> anyhow::Result<()> {
     match output {
         Output::Text => print!("{}", serde_yaml::to_string(value)?),
         Output::Json => println!("{}", serde_json::to_string_pretty(value)?),

@@ -12,7 +12,7 @@ use crate::{
     log::Log,
 };
 
-pub const EXAMPLES: &str = "Examples:
+pub(super) const EXAMPLES: &str = "Examples:
   igra-signer approve --key anna.key --approver anna request.json > signed.json
   igra-signer approve --key bo.key --approver bo --scheme ed25519 --in-place request.json
 
@@ -26,7 +26,7 @@ anna/signing.key and put its `publicKey` in the policy. For ed25519, use anna/tr
 `GET /v1/identity` on any signer returns the network and the group id. Send the signed request to `POST /v1/events`.";
 
 #[derive(Debug, Args)]
-pub struct Approve {
+pub(super) struct Approve {
     /// The approver's private key: a file with 64 hex digits
     #[arg(long, value_name = "FILE")]
     key: PathBuf,
@@ -52,7 +52,7 @@ enum Scheme {
 }
 
 impl Approve {
-    pub fn run(self) -> anyhow::Result<()> {
+    pub(super) fn run(self) -> anyhow::Result<()> {
         // The log shows the warning about a key file that everyone may read.
         Log::start(&LogConfig { format: LogFormat::Text, level: "warn".to_owned() })?;
         let file = self.request.display().to_string();

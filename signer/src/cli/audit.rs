@@ -19,7 +19,7 @@ use crate::{
     store::{Store, StoreReader},
 };
 
-pub const EXAMPLES: &str = "Examples:
+pub(super) const EXAMPLES: &str = "Examples:
   igra-signer audit --since 1h
   igra-signer audit --event 4f0c…
   igra-signer audit --verify
@@ -31,7 +31,7 @@ member's `GET /v1/group`, because anyone who can write to this disk can truncate
 it.";
 
 #[derive(Debug, Args)]
-pub struct Audit {
+pub(super) struct Audit {
     /// The config.yaml of the signer whose database to read
     #[arg(long, value_name = "FILE", default_value = CONFIG_FILE)]
     config: PathBuf,
@@ -56,7 +56,7 @@ pub struct Audit {
 type RawEntry = (u64, Vec<u8>);
 
 impl Audit {
-    pub fn run(self) -> anyhow::Result<()> {
+    pub(super) fn run(self) -> anyhow::Result<()> {
         let since =
             self.since.map(|since| UNIX_EPOCH.elapsed().map_or(0, |now| now.saturating_sub(since).as_secs()));
         if let Some(dir) = &self.files {

@@ -13,11 +13,11 @@ use crate::cli::{
     connect::Target,
 };
 
-pub const BUDGET_EXAMPLES: &str = "Examples:
+pub(crate) const BUDGET_EXAMPLES: &str = "Examples:
   igra-signer budget
   kubectl exec treasury-alpha-0 -- igra-signer budget --output json";
 
-pub const SIMULATE_EXAMPLES: &str = "Examples:
+pub(crate) const SIMULATE_EXAMPLES: &str = "Examples:
   igra-signer simulate signed.json
   igra-signer simulate --api treasury.example.org:8080 --token-file desk.token signed.json
 
@@ -26,7 +26,7 @@ does not store it. `result` shows whether the payment would be allowed, until wh
 prevents it.";
 
 #[derive(Debug, Args)]
-pub struct Simulate {
+pub(super) struct Simulate {
     #[command(flatten)]
     target: Target,
     #[arg(long, value_enum, default_value_t)]
@@ -36,12 +36,12 @@ pub struct Simulate {
     request: PathBuf,
 }
 
-pub async fn budget(Status { target, output }: Status) -> anyhow::Result<()> {
+pub(super) async fn budget(Status { target, output }: Status) -> anyhow::Result<()> {
     show(&target.call(routes::BUDGETS.verbatim(), &()).await?.json, output)
 }
 
 impl Simulate {
-    pub async fn run(self) -> anyhow::Result<()> {
+    pub(super) async fn run(self) -> anyhow::Result<()> {
         let file = self.request.display();
         let body = fs::read(&self.request).with_context(|| format!("could not read {file}"))?;
         let request: Value = serde_json::from_slice(&body).with_context(|| format!("{file} is not JSON"))?;

@@ -26,7 +26,7 @@ const EXAMPLES: &str = "Examples:
   IGRA_LOG__LEVEL=debug igra-signer config show --config config.yaml";
 
 #[derive(Debug, Subcommand)]
-pub enum ConfigCommand {
+pub(super) enum ConfigCommand {
     /// Checks config.yaml and the policy, tokens and TLS files that it names.
     #[command(after_help = EXAMPLES)]
     Validate(ConfigFlags),
@@ -36,7 +36,7 @@ pub enum ConfigCommand {
 }
 
 #[derive(Debug, Args)]
-pub struct ConfigFlags {
+pub(super) struct ConfigFlags {
     /// The signer's config.yaml
     #[arg(long, value_name = "FILE", default_value = CONFIG_FILE)]
     config: PathBuf,
@@ -45,7 +45,7 @@ pub struct ConfigFlags {
 }
 
 impl ConfigCommand {
-    pub fn run(self) -> anyhow::Result<()> {
+    pub(super) fn run(self) -> anyhow::Result<()> {
         match self {
             Self::Validate(files) => say_valid(&validate(&files.config)?, files.output)?,
             Self::Show(files) => {

@@ -25,7 +25,7 @@ const TLS_PROBES: usize = 5;
 
 /// Which signer a command calls.
 #[derive(Debug, Args)]
-pub struct Target {
+pub(super) struct Target {
     /// The config.yaml of the local signer, which is reached through the socket in its data directory
     #[arg(long, value_name = "FILE", default_value = CONFIG_FILE)]
     config: PathBuf,
@@ -39,13 +39,13 @@ pub struct Target {
 
 /// Where the API of a signer is.
 #[derive(Clone, Debug)]
-pub enum Address {
+pub(super) enum Address {
     Url(Url),
     /// Without a scheme. `requires_tls` detects whether the signer needs TLS.
     HostPort(HostPort),
 }
 
-pub struct SignerClient {
+pub(super) struct SignerClient {
     client: Client,
     place: String,
 }
@@ -53,15 +53,15 @@ pub struct SignerClient {
 /// The signer has refused a command.
 #[derive(Debug, thiserror::Error)]
 #[error("{}", .0.to_command_error())]
-pub struct ApiRefusal(pub Refusal);
+pub(super) struct ApiRefusal(pub Refusal);
 
 impl Target {
-    pub async fn connect(&self) -> anyhow::Result<SignerClient> {
+    pub(super) async fn connect(&self) -> anyhow::Result<SignerClient> {
         let Some(api) = &self.api else { return Ok(SignerClient::local(&Config::load(&self.config)?)) };
         api.connect(self.token_file.as_deref().map(read_token).transpose()?, None).await
     }
 
-    pub async fn call<In: Serialize, Out: DeserializeOwned>(
+    pub(super) async fn call<In: Serialize, Out: DeserializeOwned>(
         &self,
         route: Route<In, Out>,
         request: &In,
@@ -72,7 +72,7 @@ impl Target {
 
 impl Address {
     /// Connects to the API. A member passes its own certificate to trust, because the others usually have the same one.
-    pub async fn connect(
+    pub(super) async fn connect(
         &self,
         token: Option<Token>,
         own_certificate: Option<PathBuf>,
@@ -123,20 +123,20 @@ impl FromStr for Address {
 
 impl SignerClient {
     /// Connects to the local signer with this configuration, over its Unix socket.
-    pub fn local(config: &Config) -> Self {
+    pub(super) fn local(config: &Config) -> Self {
         Self::at_socket(socket::path(&config.data_dir))
     }
 
-    pub fn at_socket(path: PathBuf) -> Self {
+    pub(super) fn at_socket(path: PathBuf) -> Self {
         Self { place: path.display().to_string(), client: Client::at_socket(path) }
     }
 
     /// Names the member that must respond, because the address may be a load balancer.
-    pub fn for_member(self, name: &str) -> Self {
+    pub(super) fn for_member(self, name: &str) -> Self {
         Self { client: self.client.for_member(name), ..self }
     }
 
-    pub async fn call<In: Serialize, Out: DeserializeOwned>(
+    pub(super) async fn call<In: Serialize, Out: DeserializeOwned>(
         &mut self,
         route: Route<In, Out>,
         request: &In,
@@ -147,13 +147,13 @@ impl SignerClient {
         })
     }
 
-    pub async fn group(&mut self) -> anyhow::Result<Verbatim<GroupAnswer>> {
+    pub(super) async fn group(&mut self) -> anyhow::Result<Verbatim<GroupAnswer>> {
         self.call(routes::GROUP.verbatim(), &()).await
     }
 }
 
 /// Makes one call from a command that is not async.
-pub fn call_now<In: Serialize, Out: DeserializeOwned>(
+pub(crate) fn call_now<In: Serialize, Out: DeserializeOwned>(
     socket: &Path,
     route: Route<In, Out>,
     request: &In,
@@ -162,12 +162,12 @@ pub fn call_now<In: Serialize, Out: DeserializeOwned>(
 }
 
 /// Blocks until a command's calls have ended.
-pub fn wait_for<T>(calls: impl Future<Output = anyhow::Result<T>>) -> anyhow::Result<T> {
+pub(super) fn wait_for<T>(calls: impl Future<Output = anyhow::Result<T>>) -> anyhow::Result<T> {
     tokio::runtime::Builder::new_current_thread().enable_all().build()?.block_on(calls)
 }
 
 /// Reads the first line of a file, or of standard input if the file is `-`.
-pub fn read_token(file: &Path) -> anyhow::Result<Token> {
+pub(super) fn read_token(file: &Path) -> anyhow::Result<Token> {
     let mut text = Zeroizing::new(String::new());
     match file.as_os_str() == "-" {
         true => stdin().read_to_string(&mut text).map(drop).context("could not read standard input")?,

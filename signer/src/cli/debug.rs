@@ -14,7 +14,7 @@ mod volume;
 
 use clap::Subcommand;
 
-pub const EXAMPLES: &str = "Examples:
+pub(super) const EXAMPLES: &str = "Examples:
   igra-signer debug inspect-request 4f0c
   igra-signer debug inspect-request --source desk --id invoice-42
   igra-signer debug list-sessions --state held
@@ -32,7 +32,7 @@ All of these commands are safe to run while the signer runs. If the signer does 
 database.";
 
 #[derive(Debug, Subcommand)]
-pub enum Debug {
+pub(super) enum Debug {
     /// Shows one payment, and explains what it is waiting for and what you can do.
     #[command(after_help = EXAMPLES)]
     InspectRequest(inspect::Inspect),
@@ -63,7 +63,7 @@ pub enum Debug {
 }
 
 impl Debug {
-    pub fn run(self) -> anyhow::Result<()> {
+    pub(super) fn run(self) -> anyhow::Result<()> {
         match self {
             Self::InspectRequest(inspect) => inspect.run(),
             Self::ListSessions(sessions) => sessions.run(),

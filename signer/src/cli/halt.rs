@@ -18,7 +18,7 @@ use crate::{
     },
 };
 
-pub const EXAMPLES: &str = "Examples:
+pub(super) const EXAMPLES: &str = "Examples:
   igra-signer halt --reason \"anna: the desk's laptop was stolen\"
   igra-signer halt --all --reason \"anna: the desk's laptop was stolen\" --token-file - < halt.token
   igra-signer halt status
@@ -40,7 +40,7 @@ const FIELDS: [&str; 3] = ["stopped", "halt", "interventions"];
 
 #[derive(Debug, Args)]
 #[command(args_conflicts_with_subcommands = true, subcommand_negates_reqs = true)]
-pub struct Halt {
+pub(super) struct Halt {
     #[command(subcommand)]
     later: Option<HaltSubcommand>,
     /// The config.yaml of the local signer
@@ -86,7 +86,7 @@ struct HaltFailure {
 }
 
 impl Halt {
-    pub async fn run(self) -> anyhow::Result<()> {
+    pub(super) async fn run(self) -> anyhow::Result<()> {
         match &self.later {
             Some(HaltSubcommand::Status(status)) => status.show(&FIELDS).await,
             Some(HaltSubcommand::Clear(order)) => clear(order).await,

@@ -1,17 +1,15 @@
 //! `igra-signer keygen`: makes the keys of a new member.
 
-mod old_flags;
-
 use std::path::PathBuf;
 
-use clap::{ArgGroup, Args};
+use clap::Args;
 use igra_group::{MemberKey, Network};
 use igra_keys::{KeyError, MemberSecrets, kaspawallet::FromKaspawallet, read_new_password};
 use serde::Serialize;
 
 use crate::cli::Output;
 
-pub const EXAMPLES: &str = "Examples:
+pub(super) const EXAMPLES: &str = "Examples:
   igra-signer keygen --member alpha --network mainnet --out keys/alpha
   igra-signer keygen --member alpha --network simnet --out keys/alpha --output json | jq -r .publicKey
   igra-signer keygen --member alpha --network mainnet --from-kaspawallet keys.json --path m/0/0/1 --first-start TIME
@@ -21,14 +19,13 @@ storage.
 For a group on Kubernetes, `igra init` and `igra keys join` create the keys, key backups and Secrets in one step.";
 
 #[derive(Debug, Args)]
-#[command(group(ArgGroup::new("existing").arg("from_kaspawallet").requires("network")))]
-pub struct Keygen {
+pub(super) struct Keygen {
     /// The member's name in the group: up to 15 lower-case letters and digits
     #[arg(long, value_name = "NAME", value_parser = member_name)]
     member: String,
-    /// The only Kaspa network that the key signs for: mainnet, testnet-10, devnet or simnet. Leaving it out is deprecated
+    /// The only Kaspa network that the key signs for: mainnet, testnet-10, devnet or simnet
     #[arg(long, value_name = "NETWORK")]
-    network: Option<Network>,
+    network: Network,
     /// The directory for the key files; existing files are never overwritten
     #[arg(long, value_name = "DIR", default_value = ".")]
     out: PathBuf,
@@ -43,8 +40,6 @@ pub struct Keygen {
     /// The output format of the member entry
     #[arg(long, value_enum, default_value_t)]
     output: Output,
-    #[command(flatten)]
-    secret: old_flags::AsSecret,
 }
 
 #[derive(Debug, Serialize)]
@@ -73,9 +68,8 @@ struct Printed {
 }
 
 impl Keygen {
-    pub fn run(self) -> anyhow::Result<()> {
-        old_flags::warn(&self);
-        let multisig = self.network.map(|network| self.wallet.multisig(network)).transpose()?.flatten();
+    pub(super) fn run(self) -> anyhow::Result<()> {
+        let multisig = self.wallet.multisig(self.network)?;
         if let Some(warning) = multisig.as_ref().and_then(|multisig| multisig.other_addresses()) {
             eprintln!("{warning}");
         }
@@ -85,26 +79,16 @@ impl Keygen {
             public_keys: multisig.wallet.keys().to_vec(),
         });
         let entry = (!self.public_only).then(|| self.write_keys()).transpose()?;
-        let text = Printed { entry, wallet }.text(self.output)?;
-        match self.secret.is_wanted() {
-            true => eprint!("{text}"),
-            false => print!("{text}"),
-        }
+        print!("{}", Printed { entry, wallet }.text(self.output)?);
         Ok(())
     }
 
     fn write_keys(&self) -> anyhow::Result<Entry> {
         let password = self.encrypt_with.as_deref().map(read_new_password).transpose()?;
         let password = password.as_deref().map(String::as_str);
-        let (secrets, seat) = match self.network {
-            Some(network) => self.wallet.secrets(network)?,
-            None => (old_flags::secrets_for_any_network(), None),
-        };
+        let (secrets, seat) = self.wallet.secrets(self.network)?;
         let entry = Entry::of(&self.member, &secrets)?;
-        match self.secret.is_wanted() {
-            true => self.secret.print(&entry, &secrets, password)?,
-            false => secrets.write_with(&self.out, password)?,
-        }
+        secrets.write_with(&self.out, password)?;
         if seat.is_some() {
             eprintln!("{}", FromKaspawallet::WARNING);
         }

@@ -19,7 +19,7 @@ use crate::cli::{
     connect::{ApiRefusal, SignerClient, Target},
 };
 
-pub const SUCCESSOR_EXAMPLES: &str = "Examples:
+pub(crate) const SUCCESSOR_EXAMPLES: &str = "Examples:
   igra-signer successor status
   igra-signer successor confirm --reason \"new keys after the office moved\" kaspa:pq…
   igra-signer successor history > paid.jsonl
@@ -32,7 +32,7 @@ A member stops paying when it approves a transaction that moves funds to the suc
 transaction has made that transaction impossible. To withdraw the confirmation, remove the successor from the
 policy. If the policy names the successor again later, you must confirm it again.";
 
-pub const PREDECESSOR_EXAMPLES: &str = "Examples:
+pub(crate) const PREDECESSOR_EXAMPLES: &str = "Examples:
   igra-signer predecessor status
   igra-signer predecessor history --reason \"from alpha's signer, by hand\" paid.jsonl
   igra-signer predecessor cancelled --reason \"from alpha's signer, by hand\" paid.jsonl
@@ -59,7 +59,7 @@ Without the predecessor's payment history, this signer then holds every request:
 still import the history later, if you find a member of the old group.";
 
 #[derive(Debug, Subcommand)]
-pub enum Successor {
+pub(super) enum Successor {
     /// Shows which address the policy names as successor, and whether this member's administrator confirmed it.
     #[command(after_help = SUCCESSOR_EXAMPLES)]
     Status(Status),
@@ -72,7 +72,7 @@ pub enum Successor {
 }
 
 #[derive(Debug, Subcommand)]
-pub enum Predecessor {
+pub(super) enum Predecessor {
     /// Shows whether the signer is still waiting for the predecessor's funds, and what is missing.
     #[command(after_help = PREDECESSOR_EXAMPLES)]
     Status(Status),
@@ -94,7 +94,7 @@ pub enum Predecessor {
 }
 
 #[derive(Debug, Args)]
-pub struct ConfirmSuccessor {
+pub(super) struct ConfirmSuccessor {
     #[command(flatten)]
     order: AdminCommand,
     /// The successor's address, obtained from the members of the new group
@@ -103,7 +103,7 @@ pub struct ConfirmSuccessor {
 }
 
 #[derive(Debug, Args)]
-pub struct ExportHistory {
+pub(super) struct ExportHistory {
     #[command(flatten)]
     target: Target,
     /// Export this signer's payment history even if it is incomplete
@@ -112,7 +112,7 @@ pub struct ExportHistory {
 }
 
 #[derive(Debug, Args)]
-pub struct Import {
+pub(super) struct Import {
     #[command(flatten)]
     order: AdminCommand,
     /// The file, or - for standard input
@@ -121,7 +121,7 @@ pub struct Import {
 }
 
 #[derive(Debug, Args)]
-pub struct ImportAll {
+pub(super) struct ImportAll {
     #[command(flatten)]
     import: Import,
     /// Import the entries, but do not mark the payment history as complete
@@ -130,7 +130,7 @@ pub struct ImportAll {
 }
 
 #[derive(Debug, Args)]
-pub struct Requests {
+pub(super) struct Requests {
     #[command(flatten)]
     target: Target,
     /// An audit log with one JSON entry per line, or - for standard input
@@ -159,7 +159,7 @@ struct ImportBatch {
 }
 
 impl Successor {
-    pub async fn run(self) -> anyhow::Result<()> {
+    pub(super) async fn run(self) -> anyhow::Result<()> {
         let fields = ["successor", "history", "interventions"];
         match self {
             Self::Status(status) => status.show(&fields).await,
@@ -176,7 +176,7 @@ impl Successor {
 }
 
 impl Predecessor {
-    pub async fn run(self) -> anyhow::Result<()> {
+    pub(super) async fn run(self) -> anyhow::Result<()> {
         // `igra recover` reads these fields.
         let fields = ["predecessor", "history", "virtualDaa", "interventions", "stops"];
         let (mut signer, output) = match self {
@@ -238,9 +238,7 @@ async fn declare_complete(
 }
 
 async fn export(signer: &mut SignerClient, may_lack: bool, out: &mut impl Write) -> anyhow::Result<()> {
-    // A signer of an earlier version would refuse the parameter.
-    let amounts = signer.group().await?.typed.history.is_some();
-    let mut page = signer.call(routes::HISTORY, &HistoryQuery::new(None, None, amounts)).await?;
+    let mut page = signer.call(routes::HISTORY, &HistoryQuery::new(None, None, true)).await?;
     // Later pages may miss requests that finish meanwhile, so the first page determines how far the history reaches.
     let through = page.through;
     if through.is_none() && !may_lack {
@@ -260,8 +258,7 @@ async fn export(signer: &mut SignerClient, may_lack: bool, out: &mut impl Write)
         page.events.into_iter().try_for_each(|event| write_line(out, &Line::Event(event)))?;
         page.closed.into_iter().try_for_each(|event| write_line(out, &Line::Closed(event)))?;
         let Some(next) = page.next else { break };
-        page =
-            signer.call(routes::HISTORY, &HistoryQuery::new(Some(next.to_string()), None, amounts)).await?;
+        page = signer.call(routes::HISTORY, &HistoryQuery::new(Some(next.to_string()), None, true)).await?;
     }
     write_line(out, &Line::Last { through, events, closed })?;
     eprintln!("{events} finished requests, {}; {closed} cancelled, expired or denied", reach(through));
@@ -320,8 +317,7 @@ async fn import(
     if is_own(&group, history_of)? && moved {
         upload(signer, reason, |told| told.moved = true).await?;
     }
-    // A signer of an earlier version stores no source names, and would refuse the field.
-    if !sources.is_empty() && group.known_sources.is_some() {
+    if !sources.is_empty() {
         upload(signer, reason, |told| told.sources = sources).await?;
     }
     let mut waiting = ImportBatch::default();
@@ -404,7 +400,6 @@ impl ImportBatch {
         let (events, closed) = (std::mem::take(&mut self.events), std::mem::take(&mut self.closed));
         self.counts.0 += events.len() as u64;
         self.counts.1 += closed.len() as u64;
-        // Closed requests go in their own call: an older signer accepts finished ones only while it waits for history.
         if !closed.is_empty() {
             upload(signer, reason, |told| told.closed = closed).await?;
         }

@@ -22,7 +22,7 @@ use crate::{
     policy::owners::check_pin,
 };
 
-pub const PIN_EXAMPLES: &str = "Examples:
+pub(crate) const PIN_EXAMPLES: &str = "Examples:
   igra-signer pin --config config.yaml 6f3a…
 
 First put the owners' signed-policy.yaml next to the member's policy.yaml. The argument is the hash of the owners,
@@ -30,7 +30,7 @@ which `igra policy sign` prints. After pinning, restart the member and confirm t
 again.
 Delete or pin every other copy of the key that could be given to a signer.";
 
-pub const POLICY_EXAMPLES: &str = "Examples:
+pub(crate) const POLICY_EXAMPLES: &str = "Examples:
   igra-signer policy status
   igra-signer policy confirm --reason \"anna read the hash to me\" 9c1d…
 
@@ -39,7 +39,7 @@ confirmed. Get the hash from the owners, not from this member, because someone m
 policy.";
 
 #[derive(Debug, Args)]
-pub struct Pin {
+pub(super) struct Pin {
     /// The member's config.yaml, which names its key file
     #[arg(long, value_name = "FILE", default_value = CONFIG_FILE)]
     config: PathBuf,
@@ -51,7 +51,7 @@ pub struct Pin {
 }
 
 #[derive(Debug, Subcommand)]
-pub enum Policy {
+pub(super) enum Policy {
     /// Shows which signed policy the member has, and whether it is confirmed.
     #[command(after_help = POLICY_EXAMPLES)]
     Status(Status),
@@ -61,7 +61,7 @@ pub enum Policy {
 }
 
 #[derive(Debug, Args)]
-pub struct ConfirmPolicy {
+pub(super) struct ConfirmPolicy {
     #[command(flatten)]
     order: AdminCommand,
     /// End the policy's timelock early, so that its looser rules take effect immediately
@@ -77,7 +77,7 @@ pub struct ConfirmPolicy {
 
 impl Pin {
     /// Writes the pin only if the member could start with it, so that nobody pins owners who cannot sign.
-    pub fn run(self) -> anyhow::Result<()> {
+    pub(super) fn run(self) -> anyhow::Result<()> {
         let config = Config::load(&self.config)?;
         let group = config.group()?;
         let me = group.index_by_name(&config.member).context("the group has no member of this name")?;
@@ -106,7 +106,7 @@ impl Pin {
 }
 
 impl Policy {
-    pub async fn run(self) -> anyhow::Result<()> {
+    pub(super) async fn run(self) -> anyhow::Result<()> {
         match self {
             Self::Status(status) => status.show(&["signedPolicy"]).await,
             Self::Confirm(ConfirmPolicy {

@@ -9,12 +9,12 @@ use tokio::net::TcpListener;
 
 use crate::{app::process::stop_signal, chain::SyncCheck, log::Log, probe::serve};
 
-pub const EXAMPLES: &str = "Examples:
+pub(super) const EXAMPLES: &str = "Examples:
   igra-signer probe --node grpc://127.0.0.1:16110 --listen 0.0.0.0:8081
   curl http://127.0.0.1:8081/ready";
 
 #[derive(Debug, Args)]
-pub struct Probe {
+pub(super) struct Probe {
     /// The Kaspa node, as grpc://HOST:PORT
     #[arg(long, value_name = "URL", value_parser = node_url)]
     node: String,
@@ -24,7 +24,7 @@ pub struct Probe {
 }
 
 impl Probe {
-    pub async fn run(self) -> anyhow::Result<()> {
+    pub(super) async fn run(self) -> anyhow::Result<()> {
         // As the first process of a container, the program receives only the signals that it handles.
         let stop = stop_signal();
         Log::start(&LogConfig::default())?;

@@ -11,7 +11,7 @@ use crate::{
     log::Log,
 };
 
-pub const EXAMPLES: &str = "Examples:
+pub(super) const EXAMPLES: &str = "Examples:
   igra-signer run
   IGRA_LOG_FORMAT=text IGRA_LOG__LEVEL=debug igra-signer run --config config.yaml
 
@@ -19,14 +19,14 @@ Exit codes: 0 after SIGTERM or Ctrl-C; 78 if the configuration, the policy or a 
 disk failed; 70 after an internal error; 69 if a port could not be opened.";
 
 #[derive(Debug, Args)]
-pub struct Run {
+pub(super) struct Run {
     /// The signer's config.yaml
     #[arg(long, value_name = "FILE", default_value = CONFIG_FILE)]
     config: PathBuf,
 }
 
 impl Run {
-    pub fn run(self) -> ExitCode {
+    pub(super) fn run(self) -> ExitCode {
         match self.prepare() {
             Ok((config, log)) => run_process(config, log),
             Err(error) => {

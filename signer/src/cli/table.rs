@@ -10,17 +10,17 @@ use igra_config::text::table;
 use serde::Serialize;
 
 /// Rows under a head, each column as wide as its longest text.
-pub struct Table {
+pub(super) struct Table {
     rows: Vec<Vec<String>>,
 }
 
 impl Table {
-    pub fn new<const N: usize>(head: [&str; N]) -> Self {
+    pub(super) fn new<const N: usize>(head: [&str; N]) -> Self {
         Self { rows: vec![head.map(str::to_owned).to_vec()] }
     }
 
     /// Adds a row. It must have as many texts as the head.
-    pub fn row<const N: usize>(&mut self, texts: [String; N]) {
+    pub(super) fn row<const N: usize>(&mut self, texts: [String; N]) {
         self.rows.push(texts.to_vec());
     }
 }
@@ -32,12 +32,12 @@ impl fmt::Display for Table {
 }
 
 /// A list of names and values. Empty values are left out.
-pub fn list(facts: &[(&str, String)]) -> String {
+pub(super) fn list(facts: &[(&str, String)]) -> String {
     table(facts.iter().filter(|(_, text)| !text.is_empty()).map(|(name, text)| [*name, text]))
 }
 
 /// Prints a text. It is not an error if the reader closes the output early, as `head` does.
-pub fn say(text: impl fmt::Display) -> anyhow::Result<()> {
+pub(super) fn say(text: impl fmt::Display) -> anyhow::Result<()> {
     match io::stdout().write_all(text.to_string().as_bytes()) {
         Err(error) if error.kind() == ErrorKind::BrokenPipe => Ok(()),
         written => written.context("could not write to standard output"),
@@ -45,16 +45,16 @@ pub fn say(text: impl fmt::Display) -> anyhow::Result<()> {
 }
 
 /// Prints a value as JSON.
-pub fn say_json(value: &impl Serialize) -> anyhow::Result<()> {
+pub(crate) fn say_json(value: &impl Serialize) -> anyhow::Result<()> {
     say(format!("{}\n", serde_json::to_string_pretty(value)?))
 }
 
 /// The beginning of a hash: enough to find it again.
-pub fn short(hash: &str) -> String {
+pub(super) fn short(hash: &str) -> String {
     hash.chars().take(12).collect()
 }
 
-pub fn or_empty(value: Option<impl ToString>) -> String {
+pub(crate) fn or_empty(value: Option<impl ToString>) -> String {
     value.map(|value| value.to_string()).unwrap_or_default()
 }
 

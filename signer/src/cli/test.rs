@@ -18,7 +18,7 @@ use crate::{
     health::CheckStatus,
 };
 
-pub const EXAMPLES: &str = "Examples:
+pub(super) const EXAMPLES: &str = "Examples:
   igra-signer test kaspad
   igra-signer test disk --max-ms 50
   igra-signer test peers --config config.yaml
@@ -30,7 +30,7 @@ pay. With `fail`, it would not pay, or not reliably, and the exit code is 1.
 instead. Members whose signers are not running yet are unreachable, so test again when all signers are up.";
 
 #[derive(Debug, Subcommand)]
-pub enum Test {
+pub(super) enum Test {
     /// Checks the network, UTXO index, sync state, version and latency of each configured Kaspa node.
     #[command(after_help = EXAMPLES)]
     Kaspad(TestFlags),
@@ -43,7 +43,7 @@ pub enum Test {
 }
 
 #[derive(Debug, Args)]
-pub struct TestFlags {
+pub(super) struct TestFlags {
     /// The signer's config.yaml
     #[arg(long, value_name = "FILE", default_value = CONFIG_FILE)]
     config: PathBuf,
@@ -74,7 +74,7 @@ struct Finding {
 const SLOW: u32 = 10;
 
 impl Test {
-    pub fn run(self) -> anyhow::Result<()> {
+    pub(super) fn run(self) -> anyhow::Result<()> {
         let (findings, trial) = match self {
             Self::Kaspad(trial) => (kaspad::test(&trial.candidate()?)?, trial),
             Self::Disk(trial) => (disk::test(&trial.candidate()?), trial),

@@ -17,7 +17,7 @@ use strum::VariantNames;
 
 use crate::cli::{Output, connect::read_token};
 
-pub const EXAMPLES: &str = "Examples:
+pub(super) const EXAMPLES: &str = "Examples:
   igra-signer token --name desk --role submit,read --add-to tokens.yaml
   igra-signer token --name stop --role halt --add-to tokens.yaml
   igra-signer token --name anna --role admin --member alpha --add-to tokens.yaml
@@ -32,7 +32,7 @@ Roles: submit may send payment requests, read has read-only access, halt may hal
 and admin may do everything on one member. Commands that use the local signer's socket need no token.";
 
 #[derive(Debug, Args)]
-pub struct NewToken {
+pub(super) struct NewToken {
     /// The name of the token's user, shown in logs and in the record of admin commands
     #[arg(long, value_name = "NAME")]
     name: String,
@@ -53,7 +53,7 @@ pub struct NewToken {
 }
 
 impl NewToken {
-    pub fn run(self) -> anyhow::Result<()> {
+    pub(super) fn run(self) -> anyhow::Result<()> {
         let Self { name, role: roles, member, existing, add_to: file, output } = self;
         let token = if existing { read_token(Path::new("-"))? } else { new_token() };
         let least = TokensFile::LEAST_TOKEN_BYTES;

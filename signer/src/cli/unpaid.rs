@@ -9,7 +9,7 @@ use crate::cli::admin_commands::{AdminCommand, part, show};
 /// So many of the longest ids fit into the body of one call.
 const IDS_A_CALL: usize = 100;
 
-pub const EXAMPLES: &str = "Examples:
+pub(super) const EXAMPLES: &str = "Examples:
   igra-signer unpaid --reason \"anna: not in the explorer\" --source desk invoice-17 invoice-19
   igra-signer unpaid --reason \"anna: we use this prefix from today on\" --source desk '2027-*'
   igra-signer unpaid --reason \"anna: no funds ever left this wallet\" '*'
@@ -19,7 +19,7 @@ all requests. Run this command on each member to declare ids unpaid. It applies 
 that arrive later. If you list an id that was paid, that request is paid again.";
 
 #[derive(Debug, Args)]
-pub struct Unpaid {
+pub(super) struct Unpaid {
     #[command(flatten)]
     order: AdminCommand,
     /// The source of the ids [default: every source]
@@ -31,7 +31,7 @@ pub struct Unpaid {
 }
 
 impl Unpaid {
-    pub async fn run(self) -> anyhow::Result<()> {
+    pub(super) async fn run(self) -> anyhow::Result<()> {
         let AdminCommand { target, why } = self.order;
         let (mut signer, mut group) = (target.connect().await?, Value::Null);
         for ids in self.ids.chunks(IDS_A_CALL) {

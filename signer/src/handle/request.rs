@@ -3,8 +3,8 @@
 use std::{collections::BTreeSet, path::PathBuf, sync::Arc};
 
 use igra_core::{
-    BudgetView, ClosedEvent, EndedEvent, Explanation, Forecast, GroupView, Halt, Ignored, Incomplete, Input,
-    Intake, Overview, PastEvent, SessionView, StopView, UnixSeconds, UtxoSummary,
+    BudgetView, ClosedEvent, Explanation, Forecast, GroupView, Halt, Ignored, Incomplete, Input, Intake,
+    Overview, PastEvent, SessionView, StopView, UnixSeconds, UtxoSummary,
 };
 use igra_events::ProvenEvent;
 use igra_group::Digest;

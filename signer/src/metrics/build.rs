@@ -10,39 +10,40 @@ use crate::date::utc_now;
 const PREFIX: &str = "igra";
 
 /// 1 ms to 10 s, in seconds. That shows how fast payments are between machines that are close to each other.
-pub const BUCKETS: [f64; 13] = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0];
+pub(crate) const BUCKETS: [f64; 13] =
+    [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1.0, 2.5, 5.0, 10.0];
 
 /// 30 s to a day, in seconds. On the main network a payment is settled after two minutes and final after an hour.
 const LONG_BUCKETS: [f64; 13] = [
     30.0, 60.0, 120.0, 180.0, 300.0, 600.0, 1_800.0, 3_600.0, 4_500.0, 7_200.0, 14_400.0, 43_200.0, 86_400.0,
 ];
 
-pub fn counter(registry: &Registry, name: &str, help: &str) -> IntCounter {
+pub(super) fn counter(registry: &Registry, name: &str, help: &str) -> IntCounter {
     registered(registry, IntCounter::with_opts(Opts::new(name, help).namespace(PREFIX)))
 }
 
-pub fn counters(registry: &Registry, name: &str, help: &str, labels: &[&str]) -> IntCounterVec {
+pub(super) fn counters(registry: &Registry, name: &str, help: &str, labels: &[&str]) -> IntCounterVec {
     registered(registry, IntCounterVec::new(Opts::new(name, help).namespace(PREFIX), labels))
 }
 
-pub fn gauge(registry: &Registry, name: &str, help: &str) -> IntGauge {
+pub(super) fn gauge(registry: &Registry, name: &str, help: &str) -> IntGauge {
     registered(registry, IntGauge::with_opts(Opts::new(name, help).namespace(PREFIX)))
 }
 
-pub fn gauges(registry: &Registry, name: &str, help: &str, labels: &[&str]) -> IntGaugeVec {
+pub(super) fn gauges(registry: &Registry, name: &str, help: &str, labels: &[&str]) -> IntGaugeVec {
     registered(registry, IntGaugeVec::new(Opts::new(name, help).namespace(PREFIX), labels))
 }
 
-pub fn histogram(registry: &Registry, name: &str, help: &str) -> Histogram {
+pub(crate) fn histogram(registry: &Registry, name: &str, help: &str) -> Histogram {
     registered(registry, Histogram::with_opts(histogram_opts(name, help)))
 }
 
 /// A histogram for durations of up to a day.
-pub fn long_histogram(registry: &Registry, name: &str, help: &str) -> Histogram {
+pub(crate) fn long_histogram(registry: &Registry, name: &str, help: &str) -> Histogram {
     registered(registry, Histogram::with_opts(long_histogram_opts(name, help)))
 }
 
-pub fn long_histograms(registry: &Registry, name: &str, help: &str, labels: &[&str]) -> HistogramVec {
+pub(crate) fn long_histograms(registry: &Registry, name: &str, help: &str, labels: &[&str]) -> HistogramVec {
     registered(registry, HistogramVec::new(long_histogram_opts(name, help), labels))
 }
 
@@ -60,16 +61,19 @@ fn registered<C: Collector + Clone + 'static>(registry: &Registry, made: prometh
 }
 
 /// Registers a metric and returns it; fails if its name is taken.
-pub fn register<C: Collector + Clone + 'static>(registry: &Registry, metric: C) -> prometheus::Result<C> {
+pub(crate) fn register<C: Collector + Clone + 'static>(
+    registry: &Registry,
+    metric: C,
+) -> prometheus::Result<C> {
     registry.register(Box::new(metric.clone()))?;
     Ok(metric)
 }
 
 /// An amount, a size or a time as the value of a gauge.
-pub fn number(value: u64) -> i64 {
+pub(super) fn number(value: u64) -> i64 {
     i64::try_from(value).unwrap_or(i64::MAX)
 }
 
-pub fn now_seconds() -> i64 {
+pub(crate) fn now_seconds() -> i64 {
     number(utc_now().0)
 }

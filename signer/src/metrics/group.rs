@@ -47,8 +47,6 @@ pub struct GroupGauges {
     wallet_utxos: IntGauge,
     volume_used: IntGaugeVec,
     volume_limit: IntGaugeVec,
-    stopped: IntGauge,
-    held_events: IntGauge,
 }
 
 impl GroupGauges {
@@ -164,8 +162,6 @@ impl GroupGauges {
                 "The total amount of the spending limit `rule`.",
                 &["rule"],
             ),
-            stopped: plain("stopped", "Deprecated: use `igra_halted`."),
-            held_events: plain("held_events", "Deprecated: use `igra_open_events` with the state `held`."),
         }
     }
 
@@ -200,15 +196,13 @@ impl GroupGauges {
         self.wallet_sompi.set(number(view.balance.0));
         self.wallet_utxos.set(view.coins as i64);
         self.active_sessions.set(view.live_sessions as i64);
-        self.held_events.set(view.held_sessions as i64);
     }
 
     /// Updates the gauges for halt, quarantine, policy, vetoes and freezes, and for how many members can sign.
-    pub fn show_standing(&self, view: &GroupView) {
+    pub(crate) fn show_standing(&self, view: &GroupView) {
         self.members_able.set(view.members_able() as i64);
         self.members_needed.set(view.quorum.into());
         self.halted.set(view.halt.is_some().into());
-        self.stopped.set(view.halt.is_some().into());
         self.halted_since.set(view.halt.as_ref().map(|halt| halt.since.0));
         self.policy.with_label_values(&[view.policy.to_string()]).set(1);
         self.pinned.set(view.signed_policy.is_some().into());
@@ -225,7 +219,7 @@ impl GroupGauges {
 
     /// Shows how many payment requests are open in each state, and when the oldest was first seen. A state that is not
     /// in the map shows 0 and no time.
-    pub fn show_events(&self, open: &BTreeMap<OpenState, OpenEvents>) {
+    pub(crate) fn show_events(&self, open: &BTreeMap<OpenState, OpenEvents>) {
         for state in OpenState::ALL {
             let (events, label) = (open.get(&state), [state.as_str()]);
             self.open_events.with_label_values(&label).set(events.map_or(0, |events| events.count as i64));
@@ -240,7 +234,7 @@ impl GroupGauges {
     }
 
     /// Shows how many payments wait for each approver.
-    pub fn show_awaited(&self, awaited: &BTreeMap<String, usize>) {
+    pub(crate) fn show_awaited(&self, awaited: &BTreeMap<String, usize>) {
         awaited.iter().for_each(|(name, count)| self.awaited.with_label_values(&[name]).set(*count as i64));
     }
 
@@ -269,7 +263,7 @@ impl GroupGauges {
     }
 
     /// Shows the usage of each spending limit. For a limit on each source or recipient, shows the highest usage.
-    pub fn show_budgets<'a>(&self, budgets: impl Iterator<Item = (&'a str, &'a BudgetView)>) {
+    pub(crate) fn show_budgets<'a>(&self, budgets: impl Iterator<Item = (&'a str, &'a BudgetView)>) {
         let mut most: BTreeMap<&str, (Sompi, Sompi)> = BTreeMap::new();
         for (rule, budget) in budgets {
             let used = most.entry(rule).or_insert((Sompi::ZERO, budget.limit));
@@ -282,7 +276,7 @@ impl GroupGauges {
     }
 
     /// Removes the series of the old policy: its digest, spending limits and approvers.
-    pub fn forget_budgets(&self) {
+    pub(crate) fn forget_budgets(&self) {
         self.policy.reset();
         self.awaited.reset();
         self.volume_used.reset();

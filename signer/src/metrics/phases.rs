@@ -16,7 +16,7 @@ use crate::metrics::build::{histogram, long_histogram, long_histograms};
 const MAX_EVENTS: usize = 10_000;
 
 /// Records when each request arrived, and measures its phases from that time.
-pub struct Phases {
+pub(super) struct Phases {
     durations: HistogramVec,
     finalization: Histogram,
     submission: Histogram,
@@ -39,7 +39,7 @@ enum PaymentPhase {
 }
 
 impl Phases {
-    pub fn new(registry: &Registry) -> Self {
+    pub(super) fn new(registry: &Registry) -> Self {
         Self {
             durations: long_histograms(
                 registry,
@@ -65,7 +65,7 @@ impl Phases {
         }
     }
 
-    pub fn note(&mut self, note: &Note, now: Instant) {
+    pub(super) fn note(&mut self, note: &Note, now: Instant) {
         match note {
             Note::EventTaken { event, .. } => self.start(*event, now),
             Note::Proposed { events, .. } => self.reached(PaymentPhase::Proposed, events, now),

@@ -92,12 +92,12 @@ impl ProcessGauges {
     }
 
     /// Sets the time of the last backup, in seconds since 1970.
-    pub fn backed_up(&self, time: u64) {
+    pub(crate) fn backed_up(&self, time: u64) {
         self.last_backup.set(number(time));
     }
 
     /// Sets the expiry time of the TLS certificate, in seconds since 1970.
-    pub fn certificate_ends(&self, time: Option<u64>) {
+    pub(crate) fn certificate_ends(&self, time: Option<u64>) {
         self.certificate_end.set(time);
     }
 

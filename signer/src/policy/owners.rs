@@ -141,7 +141,7 @@ impl Pinned {
 }
 
 /// Checks that a member could start with a new database and the signed policy in its folder, if its key had this pin.
-pub fn check_pin(pin: Digest, config: &Config, group: &Group) -> Result<(), PolicyError> {
+pub(crate) fn check_pin(pin: Digest, config: &Config, group: &Group) -> Result<(), PolicyError> {
     let rules = Pinned::new(pin, config, group).at_start(&Records::default())?;
     check_nodes(&config.kaspa_node.endpoints, &rules)
 }

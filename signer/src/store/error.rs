@@ -165,7 +165,7 @@ impl StoreError {
     }
 
     /// Whether the configuration must be corrected. Other errors come from the disk.
-    pub fn is_configuration(&self) -> bool {
+    pub(crate) fn is_configuration(&self) -> bool {
         match self {
             Self::NewerSchema { .. } | Self::Other { .. } | Self::Terms { .. } | Self::Nameless { .. } => {
                 true

@@ -12,7 +12,7 @@ impl Store {
     }
 
     /// Records that this entry and all earlier ones were written. After a power cut an older number may be back.
-    pub fn set_printed(&self, entry: u64) -> Result<(), StoreError> {
+    pub(crate) fn set_printed(&self, entry: u64) -> Result<(), StoreError> {
         self.db.put(PRINTED_KEY, entry.to_be_bytes()).map_err(StoreError::Write)
     }
 }

@@ -76,7 +76,7 @@ impl StoreReader {
     }
 
     /// The rows from the last one back, in descending order.
-    pub fn rows_back(&self, family: Family) -> impl Iterator<Item = Result<StoredRow, StoreError>> {
+    pub(crate) fn rows_back(&self, family: Family) -> impl Iterator<Item = Result<StoredRow, StoreError>> {
         let rows = self.family(family).map(|family| self.db.iterator_cf(family, IteratorMode::End));
         rows.into_iter().flatten().map(|row| row.map_err(StoreError::Read))
     }

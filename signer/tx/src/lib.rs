@@ -57,6 +57,7 @@
 //! assert_eq!(signed.id(), proposal.transaction_id());
 //! ```
 #![deny(missing_docs)]
+#![warn(unreachable_pub)]
 
 mod absorb;
 mod check;

@@ -18,7 +18,11 @@ pub fn report() {
         (0..LINES).filter(|_| Script::of_address(Network::Simnet, std::hint::black_box(&to)).is_ok()).count();
     let floor = began.elapsed();
     let began = Instant::now();
-    let lines = list::read(text.as_bytes(), "desk", Network::Simnet, &Default::default(), &Default::default()).expect("the list has its columns").list.lines;
+    let lines =
+        list::read(text.as_bytes(), "desk", Network::Simnet, &Default::default(), &Default::default())
+            .expect("the list has its columns")
+            .list
+            .lines;
     let took = began.elapsed();
 
     assert_eq!((valid, lines.iter().filter(|line| line.request.is_ok()).count()), (LINES, LINES));

@@ -51,7 +51,6 @@ pub struct BenchOptions {
 
 /// The group that is measured, and the measurements beside those of [`BenchOptions`].
 #[derive(Clone, Debug, clap::Args)]
-#[non_exhaustive]
 pub struct Plan {
     /// How many members must sign a payment.
     #[arg(long, default_value_t = 2)]

@@ -102,7 +102,10 @@ async fn final_statement(igra: &Path, fleet: &Fleet, node: &Node) -> anyhow::Res
         sleep(Duration::from_millis(500)).await;
     };
     let mut command = Command::new(igra);
-    command.args(["statement", "--output", "json", "--url", &url]).stdout(Stdio::piped()).kill_on_drop(true);
+    command
+        .args(["show", "statement", "--output", "json", "--url", &url])
+        .stdout(Stdio::piped())
+        .kill_on_drop(true);
     let (began, mut child) =
         (Instant::now(), command.spawn().with_context(|| format!("could not run {}", igra.display()))?);
     let process = child.id().context("it has just started")?;

@@ -46,7 +46,6 @@ const ENDS_WITHIN: u64 = 5 * site::DEPTHS.final_;
 
 /// The flags of `igra-devnet faults`.
 #[derive(Clone, Debug, clap::Args)]
-#[non_exhaustive]
 pub struct FaultsPlan {
     /// Decides the faults, the stops, the client's requests and the miners' turns [default: a random one]
     #[arg(long, default_value_t = rand::random::<u32>().into(), hide_default_value = true)]

@@ -291,7 +291,7 @@ impl Signer {
     /// Starts the process, which appends to its log file.
     pub fn start(&mut self) -> anyhow::Result<()> {
         let log = File::options().create(true).append(true).open(&self.log_file)?;
-        let process = Command::new(&self.signer_bin)
+        let process = crate::children::prepare(&mut Command::new(&self.signer_bin))
             .arg("run")
             .arg("--config")
             .arg(&self.config_file)
@@ -299,8 +299,6 @@ impl Signer {
             .stdin(Stdio::null())
             .stdout(log.try_clone()?)
             .stderr(log)
-            // Ctrl-C on a terminal must reach only this program, which then stops the signers in order.
-            .process_group(0)
             .kill_on_drop(true)
             .spawn()
             .with_context(|| format!("could not start {}", self.signer_bin.display()))?;

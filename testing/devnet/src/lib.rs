@@ -9,6 +9,7 @@ mod arrivals;
 pub mod attack;
 pub mod bench;
 pub mod books;
+pub mod children;
 pub mod client;
 mod clock;
 pub mod control;

@@ -27,7 +27,6 @@ pub struct Link {
 
 /// What a [`Link`] does with its bytes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub enum Flow {
     /// A request and its response take so much longer. So does a new connection.
     Delayed(Duration),

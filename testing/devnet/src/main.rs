@@ -209,6 +209,7 @@ struct ClientCommand {
 
 #[tokio::main]
 async fn main() -> ExitCode {
+    igra_devnet::children::shield_from_ctrl_c();
     let filter = tracing_subscriber::EnvFilter::try_from_env("IGRA_DEVNET_LOG");
     let filter = filter.unwrap_or_else(|_| tracing_subscriber::EnvFilter::new("warn,kaspa_utils=error"));
     let log = tracing_subscriber::fmt().with_env_filter(filter).with_writer(std::io::stderr);

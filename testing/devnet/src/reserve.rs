@@ -27,7 +27,6 @@ const FEE: Sompi = Sompi(SOMPI_PER_KAS / 50);
 
 /// How a [`TestReserve`] is set up.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct ReserveOptions {
     pub share_basis_points: u16,
     pub window_seconds: u32,

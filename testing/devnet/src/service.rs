@@ -52,7 +52,7 @@ impl Service {
         }
         let log_file = fleet.folder().join(format!("{name}-{}.log", admin.port()));
         let log = File::options().create(true).append(true).open(&log_file)?;
-        command.stdin(Stdio::null()).stdout(log.try_clone()?).stderr(log).process_group(0);
+        crate::children::prepare(&mut command).stdin(Stdio::null()).stdout(log.try_clone()?).stderr(log);
         let process = command.spawn().context("could not start the service")?;
         Ok(Self { name, command, process, admin, client: http_client(), log_file })
     }

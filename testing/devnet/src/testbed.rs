@@ -39,7 +39,6 @@ const READY_WITHIN: Duration = Duration::from_secs(120);
 /// The settings of a chain, a wallet and a group. Each profile has ten blocks a second and signed requests.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, clap::ValueEnum)]
 #[serde(rename_all = "lowercase")]
-#[non_exhaustive]
 pub enum Profile {
     /// Mainnet's depths, one deposit, a pruning node with other traffic, TLS, tokens, and a policy signed by owners.
     #[default]
@@ -52,7 +51,6 @@ pub enum Profile {
 
 /// How a [`Testbed`] is set up.
 #[derive(Clone, Debug)]
-#[non_exhaustive]
 pub struct TestbedOptions {
     pub profile: Profile,
     /// The threshold and the number of members.
@@ -86,7 +84,6 @@ pub struct TestbedOptions {
 }
 
 /// A node and a group that is ready to pay.
-#[non_exhaustive]
 pub struct Testbed {
     pub node: Node,
     pub fleet: Fleet,

@@ -162,7 +162,7 @@ fn how_to_send(fleet: &Fleet, recipient: &str) -> String {
         "running until you press Ctrl-C. Try these commands in another terminal:\n\n  \
          {igra} pay {recipient} 12.5 --url {url} --policy {}\n  \
          {igra} status --url {url}\n  \
-         {igra} statement --url {url}\n  \
+         {igra} show statement --url {url}\n  \
          curl -sS {url}/v1/feed\n",
         policy.display()
     )

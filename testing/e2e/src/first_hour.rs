@@ -62,9 +62,11 @@ pub async fn from_nothing_to_payouts(stage: &Stage) -> Result<String> {
     let status: Value = serde_json::from_str(&status)?;
     ensure!(status["funds"]["balanceSompi"].as_str().is_some_and(|sompi| sompi.len() >= 10), "{status}");
     // The reader is gone, as in `igra status | head`.
-    for arguments in
-        [&["status", NAME][..], &["pay", "--file", "payouts.csv", "--group", NAME], &["completions", "bash"]]
-    {
+    for arguments in [
+        &["status", NAME][..],
+        &["pay", "--file", "payouts.csv", "--group", NAME],
+        &["show", "completions", "bash"],
+    ] {
         let (_, closed) = io::pipe()?;
         let ended = command(stage, &folder)
             .args(arguments)
@@ -78,7 +80,7 @@ pub async fn from_nothing_to_payouts(stage: &Stage) -> Result<String> {
     let secret = ["get", "secret", "shop-beta", "--namespace", NAME];
     let before = stage.kubectl.json(&secret).await?;
     stage.kubectl.remove_keys(NAME, "shop-beta").await?;
-    let restore = ["restore", "keys/shop-beta.yaml", "--passphrase-file", "passphrase"];
+    let restore = ["keys", "restore", "keys/shop-beta.yaml", "--passphrase-file", "passphrase"];
     output(command(stage, &folder).args(restore)).await?;
     ensure!(stage.kubectl.json(&secret).await?["data"] == before["data"], "the restored keys are others");
 

@@ -216,7 +216,17 @@ pub async fn wrong_keys(environment: &Environment, wish: &Wish<'_>, member: &str
     let backups = environment.run_dir.join("keys").join(format!("{}-wrong", wish.namespace));
     let _ = tokio::fs::remove_dir_all(&backups).await;
     let mut join = igra(environment, wish.namespace);
-    join.args(["join", wish.name, "--member", member, "--namespace", wish.namespace, "--network", "simnet"]);
+    join.args([
+        "keys",
+        "join",
+        wish.name,
+        "--member",
+        member,
+        "--namespace",
+        wish.namespace,
+        "--network",
+        "simnet",
+    ]);
     process::output(join.args(["--no-passphrase", "--backup"]).arg(&backups)).await.map(drop)
 }
 

@@ -31,29 +31,30 @@ pub async fn a_colleague_gets_in_and_out(stage: &Stage) -> Result<String> {
     let card = stage.environment.run_dir.join("bo.yaml");
     output(&mut owner(stage, &["pay", &stage.recipient, "4.5", "--id", "e2e-rent"])).await?;
 
-    refused(&mut bo.igra(&["access"]), r#"cannot list resource "signergroups""#).await?;
+    refused(&mut bo.igra(&["access", "request"]), r#"cannot list resource "signergroups""#).await?;
     bo.grant("view", "--clusterrole").await?;
-    fs::write(&card, bo.eventually(&["access", "--name", "bo"]).await?)?;
-    refused(&mut bo.igra(&["token", "list"]), r#"cannot get resource "secrets""#).await?;
-    refused(&mut bo.igra(&["budget"]), r#"cannot get resource "pods/portforward""#).await?;
+    fs::write(&card, bo.eventually(&["access", "request", "--name", "bo"]).await?)?;
+    refused(&mut bo.igra(&["access", "list"]), r#"cannot get resource "secrets""#).await?;
+    refused(&mut bo.igra(&["show", "limits"]), r#"cannot get resource "pods/portforward""#).await?;
     stage.kubectl.run(&["delete", "rolebinding", "view", "--namespace", GROUP]).await?;
     bo.grant("igra-user", "--role").await?;
-    refused(owner(stage, &["token", "add", "--admin"]).arg(&card), "contains no admin tokens").await?;
+    refused(owner(stage, &["access", "grant", "--admin"]).arg(&card), "contains no admin tokens").await?;
     for _ in 0..2 {
-        output(owner(stage, &["token", "add"]).arg(&card)).await?;
+        output(owner(stage, &["access", "grant"]).arg(&card)).await?;
     }
 
     for member in MEMBERS {
-        bo.eventually(&["budget", "--member", member]).await?;
+        bo.eventually(&["show", "limits", "--member", member]).await?;
     }
-    let budget = output(&mut bo.igra(&["budget"])).await?;
+    let budget = output(&mut bo.igra(&["show", "limits"])).await?;
     ensure!(budget.contains("day: ") && budget.contains(" of 5000 KAS left"), "{budget}");
     let why = output(&mut bo.igra(&["why", "e2e-rent"])).await?;
     ensure!(why.starts_with("e2e-rent: 4.5 KAS to "), "{why}");
-    let audit = output(&mut bo.igra(&["audit", "--payment", "e2e-rent", "--since", "1h"])).await?;
+    let audit = output(&mut bo.igra(&["show", "audit", "--payment", "e2e-rent", "--since", "1h"])).await?;
     ensure!(audit.contains("4.5 KAS") && audit.contains("accepted") && !audit.contains("policy "), "{audit}");
     until("the payment's entries to be older than a second", 60, async || {
-        let recent = output(&mut bo.igra(&["audit", "--payment", "e2e-rent", "--since", "1s"])).await?;
+        let recent =
+            output(&mut bo.igra(&["show", "audit", "--payment", "e2e-rent", "--since", "1s"])).await?;
         Ok(if recent.is_empty() { Ok(()) } else { Err(recent) })
     })
     .await?;
@@ -61,18 +62,18 @@ pub async fn a_colleague_gets_in_and_out(stage: &Stage) -> Result<String> {
     let cancel = ["cancel", "e2e-not-bos", "--source", "treasury-api", "--reason", "mine", "--yes"];
     refused(&mut bo.igra(&cancel), "`igra access request --admin` creates it").await?;
 
-    let token = output(&mut owner(stage, &["token", "new", "till", "--role", "submit"])).await?;
-    refused(&mut owner(stage, &["token", "new", "till", "--role", "read"]), "has another token").await?;
+    let token = output(&mut owner(stage, &["access", "create", "till", "--role", "submit"])).await?;
+    refused(&mut owner(stage, &["access", "create", "till", "--role", "read"]), "has another token").await?;
     bo.grant("igra-token-keeper", "--role").await?;
-    bo.eventually(&["token", "list"]).await?;
-    refused(&mut bo.igra(&["token", "remove", "Bo"]), "is not a valid name").await?;
-    output(&mut owner(stage, &["token", "new", "bo-page", "--role", "read"])).await?;
-    output(&mut bo.igra(&["token", "remove", "bo"])).await?;
-    let left = output(&mut bo.igra(&["token", "list"])).await?;
+    bo.eventually(&["access", "list"]).await?;
+    refused(&mut bo.igra(&["access", "revoke", "Bo"]), "is not a valid name").await?;
+    output(&mut owner(stage, &["access", "create", "bo-page", "--role", "read"])).await?;
+    output(&mut bo.igra(&["access", "revoke", "bo"])).await?;
+    let left = output(&mut bo.igra(&["access", "list"])).await?;
     ensure!(left.contains("till") && !left.contains("bo-"), "{left}");
     until("the signers to follow the tokens", 120, async || {
         let (status, _) = stage.api.post("{}", Some(token.trim())).await?;
-        let is_out = refused(&mut bo.igra(&["budget"]), "unauthorized").await;
+        let is_out = refused(&mut bo.igra(&["show", "limits"]), "unauthorized").await;
         Ok(if status == StatusCode::BAD_REQUEST {
             is_out.map_err(|error| error.to_string())
         } else {
@@ -84,16 +85,16 @@ pub async fn a_colleague_gets_in_and_out(stage: &Stage) -> Result<String> {
     let mut config: Value = serde_json::from_slice(&fs::read(&bo.kubeconfig)?)?;
     config["clusters"][0]["cluster"]["proxy-url"] = bo.proxy.url().into();
     fs::write(&bo.kubeconfig, config.to_string())?;
-    output(bo.igra(&["token", "list"]).env_remove("HTTPS_PROXY")).await?;
+    output(bo.igra(&["access", "list"]).env_remove("HTTPS_PROXY")).await?;
     ensure!(by_variable > 0 && bo.proxy.tunnels() > by_variable, "igra went around the proxy");
     Ok(format!("each missing right was named; {} connections through the proxy", bo.proxy.tunnels()))
 }
 
 pub async fn an_administrator_cancels_and_resumes(stage: &Stage) -> Result<String> {
     let card = stage.environment.run_dir.join("admin.yaml");
-    fs::write(&card, output(&mut owner(stage, &["access", "--admin"])).await?)?;
-    refused(owner(stage, &["token", "add"]).arg(&card), "add --admin if you agree").await?;
-    output(owner(stage, &["token", "add", "--admin"]).arg(&card)).await?;
+    fs::write(&card, output(&mut owner(stage, &["access", "request", "--admin"])).await?)?;
+    refused(owner(stage, &["access", "grant"]).arg(&card), "add --admin if you agree").await?;
+    output(owner(stage, &["access", "grant", "--admin"]).arg(&card)).await?;
     // Only alpha gets the request, and the others cannot approve it.
     for member in ["beta", "gamma"] {
         let halt =
@@ -187,7 +188,8 @@ impl<'a> Colleague<'a> {
         let mut config = kubectl.json(&["config", "view", "--minify", "--flatten"]).await?;
         config["users"][0]["user"] = json!({"token": token.trim()});
         let server = config["clusters"][0]["cluster"]["server"].as_str().context("no server")?;
-        let proxy = Proxy::to(server.trim_start_matches("https://")).await?;
+        let proxy =
+            Proxy::to(server.trim_start_matches("https://"), std::net::Ipv4Addr::LOCALHOST.into()).await?;
         let kubeconfig = stage.environment.run_dir.join("bo.kubeconfig");
         fs::write(&kubeconfig, config.to_string())?;
         Ok(Self { stage, kubeconfig, proxy })

@@ -8,6 +8,7 @@ use serde_json::{Value, json};
 use crate::{
     fleet::{self, MEMBERS, PublicMember, Wish},
     owners::{commands, name_owners},
+    proxy::Proxy,
     recipient,
     s3::strict::{LOCKED_BUCKET, StrictS3},
     shell::Shell,
@@ -217,12 +218,31 @@ async fn back_up(shell: &Shell<'_>, s3: &StrictS3) -> Result<()> {
     let recover =
         format!("igra recover plain --from s3://{LOCKED_BUCKET}/igra --config all.yaml --at {first}");
     shell.refused(&format!("{WITH_S3}; {recover}"), "has no finished backup").await?;
+    back_up_through_a_proxy(shell, s3).await
+}
+
+async fn back_up_through_a_proxy(shell: &Shell<'_>, s3: &StrictS3) -> Result<()> {
+    let proxy = Proxy::to(&s3.https.to_string(), shell.stage.environment.host_ip).await?;
+    let ca = std::fs::read_to_string(shell.folder.join("ca.crt"))?;
+    let backup =
+        json!({"to": format!("s3://{LOCKED_BUCKET}/igra"), "s3": {"ca": ca}, "egressPorts": [proxy.port()]});
+    let [enable, disable] = [backup, Value::Null].map(|backup| {
+        format!(
+            "kubectl patch signergroup plain -n plain --type merge --patch '{}'",
+            json!({"spec": {"backup": backup}})
+        )
+    });
     shell
         .run(&format!(
-            "kubectl create secret generic plain-s3 -n plain --from-env-file s3.env
-             kubectl create configmap plain-s3-ca -n plain --from-file ca.crt
-             {backup} --schedule @hourly"
+            "{enable}; grep -v AWS_CA_BUNDLE s3.env > pod.env; echo AWS_PROXY_URL={} >> pod.env
+             igra access companion backup --group plain --env-file pod.env --yes
+             kubectl wait signergroup plain -n plain --for=condition=BackupReady --timeout 5m",
+            proxy.url()
         ))
+        .await?;
+    ensure!(proxy.tunnels() > 0, "the backup did not use the proxy");
+    shell
+        .run(&format!("{disable}; {WITH_S3}; igra backup plain --to s3://{LOCKED_BUCKET}/igra"))
         .await
         .map(drop)
 }

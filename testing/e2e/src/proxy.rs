@@ -1,7 +1,7 @@
-//! An HTTP proxy on loopback, as a company has one between its laptops and its clusters.
+//! An HTTP proxy, as a company has one around its clusters.
 
 use std::{
-    net::SocketAddr,
+    net::{IpAddr, SocketAddr},
     sync::{
         Arc,
         atomic::{AtomicUsize, Ordering},
@@ -24,8 +24,8 @@ pub struct Proxy {
 
 impl Proxy {
     /// Starts a proxy that connects only to `server`, which is `HOST:PORT`.
-    pub async fn to(server: &str) -> Result<Self> {
-        let listener = TcpListener::bind("127.0.0.1:0").await?;
+    pub async fn to(server: &str, listen: IpAddr) -> Result<Self> {
+        let listener = TcpListener::bind((listen, 0)).await?;
         let (address, tunnels) = (listener.local_addr()?, Arc::new(AtomicUsize::new(0)));
         let (server, counted, mut task) = (server.to_owned(), tunnels.clone(), JoinSet::new());
         task.spawn(async move {
@@ -40,6 +40,10 @@ impl Proxy {
 
     pub fn url(&self) -> String {
         format!("http://{}", self.address)
+    }
+
+    pub fn port(&self) -> u16 {
+        self.address.port()
     }
 
     /// How many connections it has taken.

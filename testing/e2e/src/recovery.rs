@@ -7,8 +7,7 @@ use serde_json::{Value, json};
 
 use crate::{
     node::Node,
-    quick_start::blocks,
-    recipient, runbook,
+    recipient,
     s3::{BUCKET, S3},
     shell::Shell,
     stage::Stage,
@@ -30,7 +29,6 @@ pub async fn a_lost_group_comes_back(stage: &Stage) -> Result<String> {
     shell.run(&pay("forgotten", 1)).await?;
     shell.run("igra access request --admin --group till | igra access grant --admin --group till -").await?;
     node.forget().await?;
-    a_cronjob_backs_up_and_is_removed(&shell).await?;
     shell.run("igra cancel cancelled --source desk --group till --member alpha --member beta --reason mistake --yes").await?;
     follow(&shell, "Enable backups").await?;
     let status = shell.run("igra status till").await?;
@@ -135,22 +133,6 @@ pub(crate) async fn found(shell: &Shell<'_>, node: &Node, shop: &str) -> Result<
         .await?;
     node.fund(&shell.fleet().await?.address()?, "900").await?;
     node.mine(150).await
-}
-
-async fn a_cronjob_backs_up_and_is_removed(shell: &Shell<'_>) -> Result<()> {
-    shell.run("kubectl create secret generic till-s3 -n till --from-env-file s3.env").await?;
-    shell.run("igra backup till --to s3://backups/igra --schedule @hourly").await?;
-    shell
-        .refused(
-            "igra backup till --to s3://mistyped/igra --schedule @daily",
-            "the existing schedule is unchanged",
-        )
-        .await?;
-    let schedule = shell.run("kubectl get cronjob till-backup -n till -o json").await?;
-    ensure!(schedule.contains("@hourly") && !schedule.contains("mistyped"), "{schedule}");
-    let section = runbook::section(shell.stage, "reference/releases.md", "### Replace a backup CronJob")?;
-    let remove = String::from_iter(blocks(&section, "sh")).replace("treasury", GROUP);
-    shell.run(&format!("{remove}kubectl delete secret till-s3 -n till")).await.map(drop)
 }
 
 async fn bad_backups_change_nothing(shell: &Shell<'_>) -> Result<()> {

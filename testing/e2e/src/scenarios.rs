@@ -11,7 +11,6 @@ use crate::{environment::Environment, progress::Progress, stage::Stage, status};
 
 /// The flags that select scenarios. Without any, the short ones are selected.
 #[derive(Args)]
-#[non_exhaustive]
 pub struct Selection {
     /// Also those that take more than a minute.
     #[arg(long)]

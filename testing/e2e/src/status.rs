@@ -85,7 +85,7 @@ pub async fn tells_the_truth(stage: &Stage) -> Result<String> {
     let shell = &Shell::new(stage, GROUP)?;
     holds_once_it_says(shell, &stage.recipient, "state    ready\n").await?;
     let versions =
-        shell.run("file=$KUBECONFIG; KUBECONFIG=none igra version treasury --kubeconfig $file").await?;
+        shell.run("file=$KUBECONFIG; KUBECONFIG=none igra show version treasury --kubeconfig $file").await?;
     ensure!(versions.matches(env!("CARGO_PKG_VERSION")).count() == 5, "{versions}");
 
     shell.run("igra halt treasury --reason drill").await?;

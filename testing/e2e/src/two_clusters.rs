@@ -73,6 +73,7 @@ async fn join(environment: &Environment, member: &str, port: u16) -> Result<Path
     let host = node["status"]["addresses"][0]["address"].as_str().context("a node without an address")?;
     let mut join = igra(environment, NAME);
     join.args([
+        "keys",
         "join",
         NAME,
         "--member",

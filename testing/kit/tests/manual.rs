@@ -55,15 +55,6 @@ fn every_page_and_section_that_a_message_or_alert_names_exists() {
     assert_eq!(broken, NONE);
 }
 
-#[test]
-fn every_page_and_section_that_a_release_names_exists() {
-    let named = fs::read_to_string(root().join("releases/manual-links.txt")).unwrap();
-
-    let broken = named.lines().filter(|link| !leads_somewhere(&root().join("README.md"), link));
-
-    assert_eq!(Vec::from_iter(broken), NONE);
-}
-
 /// Flux removes a field that kubectl has set under its own name.
 #[test]
 fn every_advised_patch_annotation_and_label_names_our_field_manager() {
@@ -100,10 +91,8 @@ fn the_index_links_to_every_page() {
             .into_iter()
             .flat_map(|it| listed(docs.join(it))),
     );
-    let has_moved = |page: &PathBuf| fs::read_to_string(page).unwrap().starts_with("This page is now ");
 
-    let unlisted =
-        files(&docs, &["md"]).into_iter().filter(|page| !listed.contains(page) && !has_moved(page));
+    let unlisted = files(&docs, &["md"]).into_iter().filter(|page| !listed.contains(page));
 
     assert_eq!(Vec::from_iter(unlisted), Vec::<PathBuf>::new());
 }
@@ -131,7 +120,7 @@ fn root() -> PathBuf {
 /// The folders with the frozen files of releases.
 fn releases() -> impl Iterator<Item = PathBuf> {
     let entries = fs::read_dir(root().join("releases")).unwrap();
-    entries.map(|entry| entry.unwrap().path()).filter(|folder| folder.join("names").is_dir())
+    entries.map(|entry| entry.unwrap().path()).filter(|folder| folder.join("answers.json").is_file())
 }
 
 /// The files with these extensions below a folder, in order, without build output and frozen files.

@@ -158,7 +158,6 @@ mod tests {
         Approve { proposal, events: Vec::new(), config, promise: 1, view: 0, signatures: None }
     }
 
-    /// Seeds 776920, 779147, 5004560 and 5008776 of version 0.3.
     #[test]
     fn an_approval_that_a_restored_member_only_sends_again_uses_no_number() {
         let (mut promised, lost, resent) = (Promised::default(), first_promise(2), first_promise(1));

@@ -22,7 +22,6 @@ fn goes_back(members: &[u8], fault: Fault) -> BTreeMap<MemberIndex, Fault> {
     members.iter().map(|member| (MemberIndex(*member), fault)).collect()
 }
 
-/// Seeds 156, 186 and 208.
 #[test]
 fn payments_that_get_nowhere_do_not_keep_their_coins_from_being_swept() {
     let scenario = Scenario {
@@ -35,7 +34,6 @@ fn payments_that_get_nowhere_do_not_keep_their_coins_from_being_swept() {
     ends(&scenario, 8);
 }
 
-/// Seeds 141 and 276.
 #[test]
 fn an_emptied_store_that_hears_its_own_past_does_not_take_it_for_a_second_copy() {
     let scenario = Scenario {
@@ -48,7 +46,6 @@ fn an_emptied_store_that_hears_its_own_past_does_not_take_it_for_a_second_copy()
     ends(&scenario, 8);
 }
 
-/// Seed 20, and seeds 1505 and 1921 of an earlier draw.
 #[test]
 fn a_tag_whose_first_hello_is_lost_is_still_served() {
     let scenario = Scenario {
@@ -59,7 +56,6 @@ fn a_tag_whose_first_hello_is_lost_is_still_served() {
     ends(&scenario, 8);
 }
 
-/// Seed 447.
 #[test]
 fn an_event_that_has_no_room_in_the_volume_does_not_hold_back_others() {
     let scenario = Scenario {
@@ -72,7 +68,7 @@ fn an_event_that_has_no_room_in_the_volume_does_not_hold_back_others() {
     ends(&scenario, 12);
 }
 
-/// Seed 375. The deadline is too far away to end the run, so two events that hold each other's volume would fail it. These
+/// The deadline is too far away to end the run, so two events that hold each other's volume would fail it. These
 /// three seeds have no such pair.
 #[test]
 fn a_volume_has_room_again_although_clocks_were_ahead_when_it_was_spent() {
@@ -87,7 +83,7 @@ fn a_volume_has_room_again_although_clocks_were_ahead_when_it_was_spent() {
     ends(&scenario, 3);
 }
 
-/// Seed 246: without a deadline they wait for each other for ever.
+/// Without a deadline they wait for each other for ever.
 #[test]
 fn two_events_that_are_too_much_together_end_by_their_deadlines() {
     let scenario = Scenario {
@@ -100,7 +96,7 @@ fn two_events_that_are_too_much_together_end_by_their_deadlines() {
     ends(&scenario, 8);
 }
 
-/// Seed 1746: each member wanted its own sweep first, and the others refused it.
+/// Each member wanted its own sweep first, and the others refused it.
 #[test]
 fn a_liar_that_tells_each_member_another_tag_does_not_hold_up_a_migration() {
     let scenario = Scenario {
@@ -149,14 +145,14 @@ fn a_move_that_one_member_began_alone_does_not_stop_a_member_that_was_away() {
     ends(&Scenario { away, chances, ..Scenario::quiet(shape(3, 2, 2)) }, 8);
 }
 
-/// Seed 137. A restart forgets what the others were told, so the certificate of the void came while it had no reason.
+/// A restart forgets what the others were told, so the certificate of the void came while it had no reason.
 #[test]
 fn a_certified_void_is_signed_when_its_reason_is_known_again() {
     let chances = [(Fault::PaymentForEach, 1_000), (Fault::Kill, 30), (Fault::Loss, 100)].into();
     ends(&Scenario { events: 2, gossip_loss: 600, chances, ..Scenario::quiet(shape(3, 2, 3)) }, 12);
 }
 
-/// Seed 3505. A successor's only member first reads its wallet after the coins have come, and sweeps them.
+/// A successor's only member first reads its wallet after the coins have come, and sweeps them.
 #[test]
 fn the_sweep_of_a_successor_that_has_nobody_to_tell_its_tag_is_needed() {
     let scenario = Scenario {
@@ -170,7 +166,7 @@ fn the_sweep_of_a_successor_that_has_nobody_to_tell_its_tag_is_needed() {
     ends(&scenario, 24);
 }
 
-/// Seeds 1794 and 5007911 of version 0.3. A member that has approved a migration signs no void, so the void needs a member
+/// A member that has approved a migration signs no void, so the void needs a member
 /// that the cancel has missed.
 #[test]
 fn a_cancel_whose_quorum_includes_a_moved_member_ends_by_itself() {
@@ -178,7 +174,7 @@ fn a_cancel_whose_quorum_includes_a_moved_member_ends_by_itself() {
     ends(&Scenario { events: 4, chances, ..Scenario::quiet(shape(4, 3, 3)) }, 4);
 }
 
-/// Seeds 776463 and 779123 of version 0.3. The payment that three members hold lacks the approval of the halted one.
+/// The payment that three members hold lacks the approval of the halted one.
 #[test]
 fn an_event_that_members_were_told_differently_may_wait_for_a_member_that_has_halted() {
     let scenario = Scenario {
@@ -189,7 +185,6 @@ fn an_event_that_members_were_told_differently_may_wait_for_a_member_that_has_ha
     ends(&scenario, 6);
 }
 
-/// Seed 5005262 of version 0.3.
 #[test]
 fn a_payment_that_lost_its_deposit_while_all_members_were_down_is_left_to_the_runbook() {
     let chances = [(Fault::DoubleSpend, 1_000), (Fault::ReorganiseDeep, 200), (Fault::NeverConfirms, 900)];
@@ -197,7 +192,7 @@ fn a_payment_that_lost_its_deposit_while_all_members_were_down_is_left_to_the_ru
     ends(&Scenario { total_loss: true, chaos_ms: 10_000, chances: chances.into(), ..quiet }, 8);
 }
 
-/// Seed 776862 of version 0.3. The hello that ends the handshake may come from the copy that missed the last promise.
+/// The hello that ends the handshake may come from the copy that missed the last promise.
 #[test]
 fn a_restored_member_may_reuse_a_number_that_only_a_member_with_two_copies_has_heard() {
     let scenario = Scenario {
@@ -210,7 +205,7 @@ fn a_restored_member_may_reuse_a_number_that_only_a_member_with_two_copies_has_h
     ends(&scenario, 6);
 }
 
-/// Seed 253596535301: each catch-up has so many effects that one of them kills its member again.
+/// Each catch-up has so many effects that one of them kills its member again.
 #[test]
 #[ignore = "takes a minute; cargo xtask test --only long-tests"]
 fn a_group_whose_members_crash_in_each_catch_up_ends_its_events_afterwards() {

@@ -24,7 +24,7 @@ const LAST_RELEASE: &str = "3d0c8cc1";
 /// The libraries whose items are promised.
 const CRATES: [&str; 1] = ["igra_api"];
 
-/// What `docs/internals/rust-api.md` announces: structs gain fields, and enums gain variants.
+/// What `docs/reference/releases.md#rust-api` announces: structs gain fields, and enums gain variants.
 const ANNOUNCED: [&str; 2] = ["constructible_struct_adds_field", "enum_variant_added"];
 
 /// Each finding in the tool's output starts with this.

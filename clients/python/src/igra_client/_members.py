@@ -198,7 +198,7 @@ class Members:
         result, responder = route.endpoint.send(call, member, timeout + int(call.query.get("wait") or 0))
         if member and responder == member:
             route.members.add(member)
-        # A member of version 0.1 serves requests that are meant for others too.
+        # A proxy can strip the header, and any member then serves the request.
         if member and responder != member and route.members != {member}:
             raise Failure("another member has responded", code="misdirected")
         return result

@@ -154,7 +154,7 @@ def read_payment(json: Json) -> Payment:
         transaction=optional(json, "transaction", str),
         reason=optional(explanation, "reason", str),
         explanation=optional(explanation, "text", str),
-        # A cancel alone sets none of these. Older members lack the field `known`.
+        # A cancel alone sets none of these.
         is_known=is_paid or any(json.get(name) for name in ("source", "amountSompi", "payloadHash")),
         stops=_read_stops(json),
         fee_sompi=_optional_amount(json, "feeSompi"),
@@ -164,17 +164,8 @@ def read_payment(json: Json) -> Payment:
 
 
 def _read_stops(json: Json) -> tuple[Stop, ...] | None:
-    if "stops" in json:
-        stops = optional(json, "stops", list)
-        return None if stops is None else tuple(map(_read_stop, stops))
-    # An older member shows a stop only in the denial of an open request.
-    denial = optional(json, "denial", dict) or {}
-    kind = {"cancelled": "cancel", "refused_by_guardian": "veto"}.get(optional(denial, "code", str) or "")
-    recorded = optional(denial, "actual", str)
-    if kind is None or recorded is None:
-        return ()
-    by, has_name, reason = (recorded.removeprefix("by ") if kind == "cancel" else recorded).partition(": ")
-    return (Stop(kind, by, reason) if has_name else Stop(kind, None, by),)
+    stops = optional(json, "stops", list)
+    return None if stops is None else tuple(map(_read_stop, stops))
 
 
 def _read_stop(json: Json) -> Stop:
@@ -182,12 +173,9 @@ def _read_stop(json: Json) -> Stop:
 
 
 def read_item(json: Json) -> Item:
-    if required(json, "kind", str) == "deposit" and json.get("via") is None:
-        # A member of an earlier version does not say how a deposit arrived.
-        json = {**json, "via": "unknown"}
     return Item(
         key=required(json, "key", str),
-        kind=json["kind"],
+        kind=required(json, "kind", str),
         time=required(json, "time", int),
         daa_score=required(json, "daaScore", int),
         transaction=required(json, "transaction", str),

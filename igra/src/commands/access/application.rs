@@ -137,7 +137,8 @@ fn only_source(rules: &Rules) -> Result<String> {
 /// Writes the file, which only its owner can read, under a temporary name.
 fn stage(connection: &Connection) -> Result<NamedTempFile> {
     let failed = || format!("could not write {}", connection.file.display());
-    let mut unfinished = igra_config::file::begin(&connection.file, igra_config::file::PRIVATE).with_context(failed)?;
+    let mut unfinished =
+        igra_config::file::begin(&connection.file, igra_config::file::PRIVATE).with_context(failed)?;
     writeln!(unfinished, "{}", *Zeroizing::new(serde_json::to_string_pretty(connection)?))
         .with_context(failed)?;
     Ok(unfinished)
@@ -151,7 +152,8 @@ fn finish(
 ) -> Result<()> {
     let progress = Progress::new();
     let Connection { file, address, members, .. } = connection;
-    igra_config::file::finish(unfinished, file).with_context(|| format!("could not write {}", file.display()))?;
+    igra_config::file::finish(unfinished, file)
+        .with_context(|| format!("could not write {}", file.display()))?;
     progress.done(format!("{} has the credentials of {name} for {address}", file.display()));
     let urls = Vec::from_iter(members.iter().map(|member| member.url.as_str()));
     progress.done(format!("its URLs are {}; --url sets others", urls.join(", ")));

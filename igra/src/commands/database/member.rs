@@ -129,7 +129,7 @@ impl<'a> DatabaseMember<'a> {
         )
     }
 
-    /// `None` for a person without a token, and for an older signer.
+    /// `None` for a person without a token.
     async fn revision(&self) -> Option<String> {
         let group = ClusterGroup::of(self.cluster.clone(), self.group.clone()).ok()?;
         let mut signer = group.readers(&[self.name.to_owned()]).ok()?.pop()?;

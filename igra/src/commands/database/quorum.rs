@@ -1,7 +1,7 @@
 //! Counts the members that can sign, as the operator does during a rollout.
 
 use anyhow::{Context, Result};
-use igra_config::health::{ABLE, GOSSIP, REACHED};
+use igra_config::health::{ABLE, GOSSIP};
 use igra_crds::{SignerGroup, convert::group_of, rollout::needed_here};
 use serde::Deserialize;
 
@@ -73,11 +73,11 @@ impl<'a> QuorumCount<'a> {
     }
 }
 
-/// The members that can approve payments, as this member sees them. Older signers report only whom they reach.
+/// The members that can approve payments, as this member sees them.
 async fn able_members(cluster: &Cluster, group: &SignerGroup, member: &str) -> Option<Vec<String>> {
     let health = port_forward::health(cluster, group, member).await.ok()?;
     let gossip = health.checks.iter().find(|check| check.name == GOSSIP)?;
-    [ABLE, REACHED].into_iter().find_map(|list| Vec::<String>::deserialize(gossip.details.get(list)?).ok())
+    Vec::deserialize(gossip.details.get(ABLE)?).ok()
 }
 
 #[cfg(test)]

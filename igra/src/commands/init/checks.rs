@@ -64,12 +64,7 @@ impl Init {
 
     pub(super) async fn dry_run(&self, cluster: &Cluster, members: &[Joined]) -> Result<()> {
         let trial = PostParams { dry_run: true, ..PostParams::default() };
-        let accepted = cluster.groups().create(&trial, &self.group(members)?).await?;
-        ensure!(
-            self.wrapping.vault.is_none()
-                || accepted.spec.members.iter().flat_map(|it| &it.local).all(|it| it.vault.is_some()),
-            "the cluster's SignerGroup CRD has no `local.vault`: upgrade the operator first"
-        );
+        cluster.groups().create(&trial, &self.group(members)?).await?;
         Ok(())
     }
 }

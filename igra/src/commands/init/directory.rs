@@ -47,8 +47,8 @@ pub struct DirectoryFlags {
     /// The kaspad image of the members' nodes, best with its digest [default: a tag of docker.io/kaspanet/rusty-kaspad]
     #[arg(long, value_name = "IMAGE", requires = "dir", conflicts_with_all = ["node", "simnet_image"], value_parser = images::reference)]
     node_image: Option<String>,
-    /// The signer image, of version 0.4 or later, that runs the nodes' readiness probe [default: the operator's]
-    #[arg(long, value_name = "IMAGE", requires = "dir", conflicts_with = "node", value_parser = images::probe_reference)]
+    /// The signer image that runs the nodes' readiness probe [default: the operator's]
+    #[arg(long, value_name = "IMAGE", requires = "dir", conflicts_with = "node", value_parser = images::reference)]
     probe_image: Option<String>,
 }
 

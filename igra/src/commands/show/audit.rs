@@ -5,13 +5,13 @@ use std::{
     time::{Duration, UNIX_EPOCH},
 };
 
-use anyhow::{Result, bail};
+use anyhow::Result;
 use clap::Args;
-use igra_api::{AuditHeader, AuditItem, AuditQuery, ErrorCode, routes};
+use igra_api::{AuditHeader, AuditItem, AuditQuery, routes};
 use igra_config::text::visible;
 
 use crate::{
-    connect::{Target, first_answer, is_refusal},
+    connect::{Target, first_answer},
     payments::lookup::Which,
     terminal::{Output, Progress},
 };
@@ -66,12 +66,7 @@ impl Audit {
             }
             None => query.since = Some(since),
         }
-        let mut page = match first_answer(signers, routes::AUDIT, &query).await {
-            Err(error) if is_refusal(&error, ErrorCode::NotFound) => {
-                bail!("the signers' version is too old for `igra show audit`: upgrade the group")
-            }
-            page => page?,
-        };
+        let mut page = first_answer(signers, routes::AUDIT, &query).await?;
         // Each member numbers its entries in its own way, so all pages come from the one that has answered.
         let signer = &mut signers[0];
         Progress::new().done(format!("the log of {}", signer.member));

@@ -45,7 +45,6 @@ pub struct Evidence<'a> {
     pub stored: &'a Stored,
     /// The response of each local member.
     pub health: &'a [(String, Result<Health>)],
-    /// From the API, because the health checks of signers before 0.4 do not show it.
     pub has_moved: bool,
     /// False if this person has no token with which to see the balance.
     pub is_unfunded: bool,

@@ -15,7 +15,7 @@ const WARN_AT_PERCENT: u128 = 90;
 /// The advised limit, as a share of what consolidations need.
 const ADVISED_PERCENT: u128 = 125;
 
-/// None also if no member can tell, as signers before 0.4 cannot.
+/// None also if no member can tell.
 pub(super) async fn warning(signers: &mut [Signer]) -> Option<String> {
     let activity = first_answer(signers, routes::WALLET_ACTIVITY, &()).await.ok()?;
     let growth = Growth::of(&activity)?;

@@ -22,7 +22,7 @@ pub struct StateBeforeBackup {
     pub revisions: BTreeSet<(String, Option<String>)>,
 }
 
-/// The name and the revision of each member that responds. Older signers report no revision.
+/// The name and the revision of each member that responds.
 pub async fn revisions(signers: &mut [Signer]) -> BTreeSet<(String, Option<String>)> {
     let ask = async |signer: &mut Signer| {
         let last = timeout(PATIENCE, signer.call(routes::LAST_BACKUP, &())).await.ok()?.ok()?;

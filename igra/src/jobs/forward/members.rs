@@ -7,9 +7,9 @@ use std::{
     time::{Duration, Instant},
 };
 
-use anyhow::{Result, bail, ensure};
+use anyhow::{Result, ensure};
 use futures::future::join_all;
-use igra_api::{Capacity, DepositsQuery, ErrorCode, FeedQuery, routes};
+use igra_api::{Capacity, DepositsQuery, FeedQuery, routes};
 use igra_group::GroupId;
 use tokio::time::sleep;
 
@@ -17,11 +17,7 @@ use super::{
     capacity::{Capacities, Load},
     feeds::{FeedReport, Feeds},
 };
-use crate::{
-    connect::{Signer, is_refusal},
-    members::pool::Pool,
-    terminal::in_words,
-};
+use crate::{connect::Signer, members::pool::Pool, terminal::in_words};
 
 const POLL: Duration = Duration::from_secs(3);
 const MAX_RESPONSE_BYTES: usize = 1024 * 1024;
@@ -59,12 +55,7 @@ async fn ask_capacity(signer: &mut Signer, group: GroupId) -> Result<(String, Ca
         identity.group == group,
         "it is a member of another group, so correct --url. After a move, this forwarder needs the old group's members"
     );
-    let capacity = match signer.call(routes::CAPACITY, &()).await {
-        Err(error) if is_refusal(&error, ErrorCode::NotFound) => {
-            bail!("its signer version does not record accounts, so upgrade the group")
-        }
-        response => response?,
-    };
+    let capacity = signer.call(routes::CAPACITY, &()).await?;
     ensure!(capacity.utxos.is_some(), "it has not read the group's UTXOs yet");
     Ok((identity.member, capacity))
 }

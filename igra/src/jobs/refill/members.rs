@@ -37,7 +37,6 @@ async fn report(signer: &mut Signer, group: GroupId) -> Result<RefillReport> {
     ensure!(view.node_synced || stop.is_some(), "its Kaspa node is down, stalled or not synced");
     let reserve = view.reserve.as_deref();
     let needed = reserve.map_or(Sompi::ZERO, |reserve| needed(reserve, view.balance_sompi.0));
-    // An older member neither reports nor enforces `spareSompi`, so it counts as having no surplus to return.
     let spare =
         reserve.and_then(|reserve| reserve.spare_sompi).filter(|_| !view.is_troubled()).unwrap_or_default().0;
     let terms = reserve.map(terms).transpose()?;

@@ -5,10 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use igra_api::{
-    ErrorCode, Refusal,
-    rpc::{self, ByMessage, ByMessageId},
-};
+use igra_api::rpc::{self, ByMessage, ByMessageId};
 use igra_config::HexBytes;
 use igra_events::{
     Bytes,
@@ -36,8 +33,6 @@ pub struct ReportCheck<'a> {
     pub route: Route,
     pub trust: Trust,
     pub dismissed: &'a [HexBytes<32>],
-    /// Whether all members support proofs. Only the administrator knows: a dishonest member can pose as outdated.
-    pub requires_proofs: bool,
     pub now: Instant,
 }
 
@@ -61,8 +56,6 @@ enum ProofFailure {
     Unanswered,
     #[error("too few members respond to check its proof")]
     Undecided,
-    #[error("says that its signer is too old to prove it")]
-    TooOld,
 }
 
 /// A member's proof, whose message has the reported id and nonce, and the relayer's route.
@@ -107,8 +100,7 @@ impl ReportCheck<'_> {
             };
             // A proven message that the origin chain lacks stops the relayer anyway, so further lies gain a dishonest
             // member nothing. But an honest member may have failed halfway, and may not return.
-            let is_believed = proven.iter().any(|it| nonces.contains(&it.nonce))
-                || failure == ProofFailure::TooOld && self.has_old_signers(message, members).await;
+            let is_believed = proven.iter().any(|it| nonces.contains(&it.nonce));
             if is_believed {
                 let room = MAX_UNFOUND.saturating_sub(state.unfound.len() + accepted.len());
                 accepted.extend(rest.iter().copied().take(room));
@@ -146,9 +138,6 @@ impl ReportCheck<'_> {
     ) -> Option<ProofFailure> {
         let replies =
             members.ask(&rpc::PROOF, |at| if at == place { by_id(claims) } else { Vec::new() }).await;
-        if claims.iter().any(|claim| too_old(replies.of(claim)) > 0) {
-            return Some(ProofFailure::TooOld);
-        }
         let proofs = claims.iter().filter_map(|claim| {
             Proof::read(*claim, self.route, replies.of(claim).first()?.value.as_ref().ok()?)
         });
@@ -179,15 +168,6 @@ impl ReportCheck<'_> {
         }
         claims.iter().any(|claim| !accepted.contains(claim)).then_some(failure)
     }
-
-    /// Whether signers are believed to lack the proof method. Several such members override `requires_proofs`.
-    async fn has_old_signers(&self, claim: Numbered, members: &mut impl Ask) -> bool {
-        if !self.requires_proofs {
-            return true;
-        }
-        let replies = members.ask(&rpc::PROOF, |_| by_id(&[claim])).await;
-        too_old(replies.of(&claim)) >= self.trust.witnesses()
-    }
 }
 
 impl Proof {
@@ -207,9 +187,4 @@ impl Proof {
 
 fn by_id(claims: &[Numbered]) -> Vec<(Numbered, ByMessageId)> {
     claims.iter().map(|claim| (*claim, ByMessageId::new(claim.id))).collect()
-}
-
-/// The number of members whose signer is too old to have the proof method.
-fn too_old(replies: &[Reply<Result<Delivery, Refusal>>]) -> usize {
-    count(replies, |reply| reply.as_ref().is_err_and(|refused| refused.is(ErrorCode::MethodNotAllowed)))
 }

@@ -69,10 +69,7 @@ pub async fn outlook(payments: &[ListPayment], payer: &mut Payer) -> Result<Outl
     let amounts = needing(|needs| needs.funds).map(|payment| payment.request.amount).collect();
     let mut waits = match Unpaid::new(amounts, source, group.reserve.as_deref()) {
         None => Vec::new(),
-        Some(unpaid) => match first_answer(&mut payer.signers, routes::WALLET, &()).await {
-            Ok(wallet) => unpaid.waits(&wallet),
-            Err(_) => unpaid.waits_by_sums(balance, spendable),
-        },
+        Some(unpaid) => unpaid.waits(&first_answer(&mut payer.signers, routes::WALLET, &()).await?),
     };
     let mut volumes: BTreeMap<&str, Vec<&Budget>> = BTreeMap::new();
     for budget in budgets.iter().filter(|budget| budget.source.as_ref().is_none_or(|name| name == source)) {

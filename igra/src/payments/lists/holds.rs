@@ -69,7 +69,7 @@ mod tests {
             let members = [Value::Null, second, json!("away")].map(|trouble| {
                 json!({
                     "index": 0, "name": "", "up": true, "view": 0, "epoch": 1, "promise": 0, "trouble": trouble,
-                    "equivocations": [],
+                    "quarantined": false, "equivocations": [],
                 })
             });
             of_group(&sample(json!({"stops": [stop], "members": members})))

@@ -49,7 +49,12 @@ fn resume(release: &Path) {
     let answers: serde_json::Value = serde_json::from_str(&read("answers.json")).unwrap();
     let group = answers["identity"]["group"].as_str().unwrap().parse().unwrap();
     let (network, results) = (Network::Simnet, release.join("payouts.results.csv"));
-    let lines = list::read(read("payouts.csv").as_bytes(), "desk", network, &Default::default(), &Default::default()).unwrap().list.lines.into_iter();
+    let lines =
+        list::read(read("payouts.csv").as_bytes(), "desk", network, &Default::default(), &Default::default())
+            .unwrap()
+            .list
+            .lines
+            .into_iter();
     let mut payments =
         Vec::from_iter(lines.map(|line| ListPayment::new(line.number, line.request.unwrap(), network)));
 

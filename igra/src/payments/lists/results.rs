@@ -152,8 +152,7 @@ impl Results {
             return Ok(());
         }
         let Request { recipient, amount, memo, .. } = &payment.request;
-        if fate.address != *recipient || fate.sompi() != Some(*amount) || !fate.has_memo(memo)
-        {
+        if fate.address != *recipient || fate.sompi() != Some(*amount) || !fate.has_memo(memo) {
             payment.recorded = Recorded::OtherPayment;
             return Ok(());
         }

@@ -87,16 +87,6 @@ impl<'a> Unpaid<'a> {
         Vec::from_iter(self.missing_funds(sum(&wallet.utxos), spending))
     }
 
-    /// For a signer before 0.4, which shows only these two sums.
-    pub fn waits_by_sums(&self, balance: Sompi, spendable: Sompi) -> Vec<Wait> {
-        let young = (spendable < self.total).then(|| {
-            let message =
-                format!("the list needs {}, and part of these funds is too recent to spend", self.total);
-            Wait::warning(Reason::Maturity, message)
-        });
-        Vec::from_iter(self.missing_funds(balance, Spending::default()).or(young))
-    }
-
     fn missing_funds(&self, funds: Sompi, spending: Spending) -> Option<Wait> {
         let (total, fees) = (self.total, self.fees(spending));
         let missing =
@@ -205,16 +195,6 @@ mod tests {
         assert_eq!(kinds(&list.waits(&wallet(&[(1, "100", 0)]))), []);
         assert_eq!(kinds(&list.waits(&wallet(&[(100, "1", 0)]))), [(Funds, true)]);
         assert_eq!(kinds(&list.waits(&wallet(&[]))), [(Funds, true)]);
-    }
-
-    #[test]
-    fn the_sums_of_an_older_member_show_missing_and_young_funds() {
-        let kas = |kas: u64| Sompi(kas * SOMPI_PER_KAS);
-        let waits = |balance, spendable| kinds(&unpaid(&["100"]).waits_by_sums(kas(balance), kas(spendable)));
-
-        assert_eq!(waits(101, 101), []);
-        assert_eq!(waits(101, 5), [(Maturity, false)]);
-        assert_eq!(waits(100, 5), [(Funds, true)]);
     }
 
     fn unpaid(kas: &[&str]) -> Unpaid<'static> {

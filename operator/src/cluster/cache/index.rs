@@ -18,7 +18,7 @@ struct Entries<V> {
 
 impl<V: Clone + Ord> Index<V> {
     /// Replaces the value of an object. `None` removes the object.
-    pub fn set(&self, key: &Key, value: Option<V>) {
+    pub(crate) fn set(&self, key: &Key, value: Option<V>) {
         let mut entries = locked(&self.0);
         if let Some(old) = entries.by_object.remove(key) {
             entries.by_value.remove(&(old, key.clone()));
@@ -29,7 +29,7 @@ impl<V: Clone + Ord> Index<V> {
         }
     }
 
-    pub fn with(&self, value: &V) -> Vec<Key> {
+    pub(crate) fn with(&self, value: &V) -> Vec<Key> {
         let entries = locked(&self.0);
         let from_first = entries.by_value.range((value.clone(), Key::new("", ""))..);
         from_first.take_while(|(found, _)| found == value).map(|(_, key)| key.clone()).collect()

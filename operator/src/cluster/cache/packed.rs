@@ -28,12 +28,12 @@ struct Entry {
 }
 
 impl<K: Resource + Serialize + DeserializeOwned> Packed<K> {
-    pub fn new() -> Self {
+    pub(super) fn new() -> Self {
         Self { entries: Mutex::default(), kind: PhantomData }
     }
 
     /// Keeps an object, or forgets it. Returns the group to which it belongs, and the one to which it belonged.
-    pub fn set(&self, key: &Key, object: Option<&K>) -> Vec<Key> {
+    pub(super) fn set(&self, key: &Key, object: Option<&K>) -> Vec<Key> {
         let group = |entry: &Entry| Key::new(&key.namespace, &entry.group);
         let entry = object.map(pack);
         let new = entry.as_ref().map(group);
@@ -46,25 +46,25 @@ impl<K: Resource + Serialize + DeserializeOwned> Packed<K> {
         groups
     }
 
-    pub fn get(&self, key: &Key) -> Option<K> {
+    pub(super) fn get(&self, key: &Key) -> Option<K> {
         let bytes = locked(&self.entries).get(key)?.bytes.clone();
         let json = decompress_to_vec(&bytes).expect("the cache has compressed these bytes itself");
         Some(serde_json::from_slice(&json).expect("the cache has written this JSON itself"))
     }
 
-    pub fn version(&self, key: &Key) -> Option<String> {
+    pub(super) fn version(&self, key: &Key) -> Option<String> {
         locked(&self.entries).get(key).map(|entry| entry.version.to_string())
     }
 
     /// The objects with a group's label. Their names begin with the group's name.
-    pub fn keys_of(&self, group: &Key) -> Vec<Key> {
+    pub(super) fn keys_of(&self, group: &Key) -> Vec<Key> {
         let entries = locked(&self.entries);
         // A slash sorts after a dash and a dot, and before digits and letters. So `g1` does not look at `g10`.
         let named = entries.range(group.clone()..group.sibling(&format!("{}/", group.name)));
         named.filter(|(_, entry)| *entry.group == group.name).map(|(key, _)| key.clone()).collect()
     }
 
-    pub fn all_of(&self, group: &Key) -> Vec<K> {
+    pub(super) fn all_of(&self, group: &Key) -> Vec<K> {
         self.keys_of(group).iter().filter_map(|key| self.get(key)).collect()
     }
 }

@@ -30,19 +30,19 @@ pub(crate) struct ResourceCache<K: Resource<DynamicType = ()> + Clone + 'static>
 }
 
 impl<K: Resource<DynamicType = ()> + Clone + 'static> ResourceCache<K> {
-    pub fn new() -> Self {
+    pub(crate) fn new() -> Self {
         let mut writer = Writer::new(());
         // Several watches fill the store. They know when it is complete, and the store does not.
         writer.apply_watcher_event(&Event::InitDone);
         Self { store: writer.as_reader(), writer: Mutex::new(writer), controller: Mutex::new(unbounded().0) }
     }
 
-    pub fn get(&self, key: &Key) -> Option<Arc<K>> {
+    pub(crate) fn get(&self, key: &Key) -> Option<Arc<K>> {
         self.store.get(&ObjectRef::new(&key.name).within(&key.namespace))
     }
 
     /// Keeps an object, or forgets it. Returns whether a user has changed it: a new status does not count.
-    pub fn set(&self, key: &Key, object: Option<K>) -> bool {
+    pub(crate) fn set(&self, key: &Key, object: Option<K>) -> bool {
         let wish = |object: Arc<K>| {
             (object.uid(), predicates::generation.combine(predicates::annotations).hash_property(&*object))
         };
@@ -60,13 +60,13 @@ impl<K: Resource<DynamicType = ()> + Clone + 'static> ResourceCache<K> {
         old.map(wish) != self.get(key).map(wish)
     }
 
-    pub fn queue(&self, key: Key) {
+    pub(crate) fn queue(&self, key: Key) {
         // A standby has no controller. It begins with all objects when it becomes the leader.
         let _ = locked(&self.controller).unbounded_send(key);
     }
 
     /// The work of a new controller: all objects, and then each one that is queued.
-    pub fn open_queue(&self) -> impl Stream<Item = ObjectRef<K>> + use<K> {
+    pub(crate) fn open_queue(&self) -> impl Stream<Item = ObjectRef<K>> + use<K> {
         let (sender, receiver) = unbounded();
         *locked(&self.controller) = sender;
         self.store.state().iter().for_each(|object| self.queue(Key::of(&**object)));

@@ -11,12 +11,12 @@ use super::Watch;
 pub(crate) struct Scopes(BTreeMap<Option<String>, Vec<Arc<Watch>>>);
 
 impl Scopes {
-    pub fn add(&mut self, scope: Option<&str>, watch: Arc<Watch>) {
+    pub(crate) fn add(&mut self, scope: Option<&str>, watch: Arc<Watch>) {
         self.0.entry(scope.map(str::to_owned)).or_default().push(watch);
     }
 
     /// All watches, except those of namespaces whose groups the operator may not see.
-    pub fn open(&self) -> impl Iterator<Item = &Arc<Watch>> {
+    pub(crate) fn open(&self) -> impl Iterator<Item = &Arc<Watch>> {
         let is_closed = |namespace: &Option<String>, watches: &[Arc<Watch>]| {
             namespace.is_some() && watches.first().is_some_and(|groups| groups.is_forbidden())
         };
@@ -26,12 +26,12 @@ impl Scopes {
             .flat_map(|(_, all)| all)
     }
 
-    pub fn are_filled(&self) -> bool {
+    pub(crate) fn are_filled(&self) -> bool {
         self.open().all(|watch| watch.is_filled())
     }
 
     /// When the permissions in a namespace come back, its caches are filled one after the other.
-    pub fn are_filled_in(&self, namespace: Option<String>) -> bool {
+    pub(crate) fn are_filled_in(&self, namespace: Option<String>) -> bool {
         self.0.get(&namespace).is_none_or(|watches| watches.iter().all(|watch| watch.is_filled()))
     }
 }

@@ -56,13 +56,13 @@ struct Failure {
 }
 
 impl Watch {
-    pub fn new(kind: &'static str) -> Arc<Self> {
+    pub(crate) fn new(kind: &'static str) -> Arc<Self> {
         Arc::new(Self { kind, state: Mutex::default() })
     }
 
     /// Calls `keep` with each object that changes, and with `None` for each one that is gone. That includes objects that
     /// were deleted while the watch was broken. Never returns.
-    pub async fn run<K>(
+    pub(crate) async fn run<K>(
         self: Arc<Self>,
         api: Api<K>,
         labels: String,
@@ -106,12 +106,12 @@ impl Watch {
         }
     }
 
-    pub fn is_filled(&self) -> bool {
+    pub(crate) fn is_filled(&self) -> bool {
         locked(&self.state).is_filled
     }
 
     /// Whether its last attempt was refused for a missing permission.
-    pub fn is_forbidden(&self) -> bool {
+    pub(crate) fn is_forbidden(&self) -> bool {
         let is_current = |failure: &Failure| failure.last.elapsed() < MAX_BACKOFF;
         locked(&self.state)
             .failure
@@ -119,13 +119,13 @@ impl Watch {
             .is_some_and(|failure| failure.is_forbidden && is_current(failure))
     }
 
-    pub fn why_not_ready(&self, now: Instant) -> Option<String> {
+    pub(crate) fn why_not_ready(&self, now: Instant) -> Option<String> {
         let unfilled =
             || (!self.is_filled()).then(|| format!("the cache of {} has not synced yet", self.kind));
         self.failure_longer_than(UNREADY_AFTER, now).or_else(unfilled)
     }
 
-    pub fn why_dead(&self, now: Instant) -> Option<String> {
+    pub(crate) fn why_dead(&self, now: Instant) -> Option<String> {
         self.failure_longer_than(DEAD_AFTER, now)
     }
 

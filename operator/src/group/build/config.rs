@@ -53,15 +53,12 @@ pub(super) fn maps(
     volume_id: Option<String>,
     observed: &Observed,
 ) -> Maps {
-    let config = config(group, member, local, observed);
-    let start = config.to_yaml();
+    let start = config(group, member, local, observed).to_yaml();
     let log = serde_yaml::to_string(&group.log).expect("the settings of a log can be written as YAML");
     let mut live = vec![(POLICY_FILE, group.policy.to_yaml()), (LOG_FILE, log)];
     live.push((SIGNED_POLICY_FILE, group.signed_policy.clone().unwrap_or_default()));
     live.push((SOURCE_NAMES_FILE, group.former_sources.join("\n")));
-    live.extend(volume_id.clone().map(|id| (VOLUME_ID, id)));
-    // Pods that an earlier version of the operator made read all their settings here.
-    live.push((CONFIG_FILE, Config { volume_id, log: group.log.clone(), ..config }.to_yaml()));
+    live.extend(volume_id.map(|id| (VOLUME_ID, id)));
     let start_name = names::start_config_name(&group.name, &member.name, &differ::hash_text(&start));
     let mut live = config_map(group, member, names::live_config_name(&group.name, &member.name), live);
     // With the id of the old volume, a restored pod would take its copy of the database for the original.

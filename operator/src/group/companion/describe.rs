@@ -110,7 +110,8 @@ impl<'a> Draft<'a> {
         companion.flag("max-blocks", spec.max_blocks);
         companion.flag("poll", &spec.poll);
         companion.flag("dismiss", &spec.dismiss);
-        companion.args.extend(spec.require_proofs.unwrap_or(true).then(|| "--require-proofs".to_owned()));
+        // A relayer of 0.4 needs this flag.
+        companion.args.push("--require-proofs".to_owned());
         companion.variables.insert("ORIGIN_RPC", Variable::Secret { optional: false });
         companion.file_flags.push(("state", File::Data("relay.json")));
         companion.storage = Some(Storage {

@@ -57,12 +57,12 @@ pub(crate) enum File {
 
 impl Companion {
     /// Passes the flag once for each value. With `=`, a value cannot be read as another flag.
-    pub fn flag(&mut self, name: &str, values: impl IntoIterator<Item = impl Display>) {
+    pub(crate) fn flag(&mut self, name: &str, values: impl IntoIterator<Item = impl Display>) {
         self.args.extend(values.into_iter().map(|value| format!("--{name}={value}")));
     }
 
     /// Adds a file to the ConfigMap, and passes its path.
-    pub fn file(&mut self, flag: &'static str, name: &'static str, content: String) {
+    pub(crate) fn file(&mut self, flag: &'static str, name: &'static str, content: String) {
         self.files.insert(name, content);
         self.file_flags.push((flag, File::Config(name)));
     }

@@ -92,7 +92,7 @@ enum PollState {
 }
 
 impl Signers {
-    pub fn new(groups: Arc<ResourceCache<FoundGroup>>) -> Self {
+    pub(crate) fn new(groups: Arc<ResourceCache<FoundGroup>>) -> Self {
         Self {
             pods: Mutex::default(),
             by_wallet: Index::default(),
@@ -101,7 +101,7 @@ impl Signers {
         }
     }
 
-    pub fn note(&self, key: &Key, pod: Option<&Pod>) {
+    pub(crate) fn note(&self, key: &Key, pod: Option<&Pod>) {
         let mut pods = locked(&self.pods);
         let (before, ready_since) =
             pods.remove(key).map(|known| (known.running, known.ready_since)).unwrap_or_default();
@@ -119,12 +119,12 @@ impl Signers {
     }
 
     /// Since when this operator has seen the pod ready. The time in the pod is from another machine's clock.
-    pub fn ready_since(&self, pod: &Pod) -> Option<Timestamp> {
+    pub(crate) fn ready_since(&self, pod: &Pod) -> Option<Timestamp> {
         locked(&self.pods).get(&Key::of(pod))?.ready_since
     }
 
     /// The last answer of the pod's signer.
-    pub fn health(&self, pod: &Pod) -> Option<Health> {
+    pub(crate) fn health(&self, pod: &Pod) -> Option<Health> {
         match &*locked(&self.shared(pod)?.heard) {
             PollState::Answered { health, .. } => Some(health.clone()),
             PollState::NotAsked | PollState::Silent => None,
@@ -132,25 +132,25 @@ impl Signers {
     }
 
     /// Whether the first question to the pod's signer is under way. Its group is queued when that is over.
-    pub fn is_being_asked(&self, pod: &Pod) -> bool {
+    pub(crate) fn is_being_asked(&self, pod: &Pod) -> bool {
         self.shared(pod).is_some_and(|shared| matches!(*locked(&shared.heard), PollState::NotAsked))
     }
 
-    pub fn ask_now(&self, pod: &Pod) {
+    pub(crate) fn ask_now(&self, pod: &Pod) {
         if let Some(shared) = self.shared(pod) {
             shared.ask_now.notify_one();
         }
     }
 
     /// A pod of another group that signs for this wallet. That group may be deleted already.
-    pub fn foreign_pod(&self, wallet: &str, group: &Key) -> Option<Key> {
+    pub(crate) fn foreign_pod(&self, wallet: &str, group: &Key) -> Option<Key> {
         let pods = locked(&self.pods);
         let is_foreign = |key: &Key| pods.get(key).is_some_and(|pod| pod.group != *group);
         self.by_wallet.with(&wallet.to_owned()).into_iter().find(is_foreign)
     }
 
     /// The group and the member of each signer that runs.
-    pub fn running(&self) -> BTreeSet<(Key, String)> {
+    pub(crate) fn running(&self) -> BTreeSet<(Key, String)> {
         let pods = locked(&self.pods);
         pods.values()
             .filter(|pod| pod.running.is_some())

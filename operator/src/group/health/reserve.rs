@@ -13,8 +13,8 @@ const TOLERATED_DRIFT_SECONDS: u64 = 600;
 /// A status in which nothing changes with the mere passing of time, except for the drift of `next_refill`.
 pub(super) fn read(check: &HealthCheck) -> Option<ReserveStatus> {
     let report = igra_api::ReserveStatus::deserialize(&check.details).ok()?;
-    let mut status = ReserveStatus::default();
-    status.address = Some(report.address).filter(|address| address.len() <= MAX_ADDRESS_BYTES)?;
+    let address = Some(report.address).filter(|address| address.len() <= MAX_ADDRESS_BYTES)?;
+    let mut status = ReserveStatus { address, ..ReserveStatus::default() };
     let Some(funds) = report.funds.filter(|_| report.stale.is_none()) else { return Some(status) };
     [status.balance, status.available, status.cold_balance] =
         [funds.balance_sompi, funds.available_sompi, funds.cold_balance_sompi]

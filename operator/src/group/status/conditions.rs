@@ -5,7 +5,7 @@ use igra_crds::{ConditionStatus, ConditionType, RECONCILE, Reason};
 
 use super::{
     facts::{ConditionValue, Facts, Sync},
-    paused, policy,
+    policy,
     words::{described, names, words},
 };
 use crate::group::{
@@ -18,7 +18,7 @@ use crate::group::{
 pub(super) fn all(facts: &Facts<'_>) -> Vec<(ConditionType, ConditionValue)> {
     let mut all = vec![
         (ConditionType::Valid, valid(facts)),
-        (ConditionType::Synced, synced(&facts.sync)),
+        (ConditionType::Synced, synced(facts)),
         (ConditionType::Available, available(facts)),
         (ConditionType::Ready, ready(facts)),
         (ConditionType::TrustDistributed, trust_distributed(facts)),
@@ -40,8 +40,8 @@ fn valid(facts: &Facts<'_>) -> ConditionValue {
     }
 }
 
-fn synced(sync: &Sync) -> ConditionValue {
-    match sync {
+fn synced(facts: &Facts<'_>) -> ConditionValue {
+    match &facts.sync {
         Sync::UpToDate => (
             ConditionStatus::True,
             Reason::UpToDate,
@@ -51,11 +51,14 @@ fn synced(sync: &Sync) -> ConditionValue {
             ConditionStatus::Unknown,
             Reason::ReconcileDisabled,
             format!(
-                "the operator applies no changes to the group or its policy until you remove the annotation \
-                 {RECONCILE}"
+                "the operator applies no changes to the group or its policy until you remove {}",
+                if facts.spec.paused {
+                    "spec.paused".to_owned()
+                } else {
+                    format!("the annotation {RECONCILE}")
+                }
             ),
         ),
-        Sync::Paused => (ConditionStatus::Unknown, Reason::Paused, paused::MESSAGE.to_owned()),
         Sync::Nothing => (
             ConditionStatus::Unknown,
             Reason::NothingDeployed,
@@ -146,7 +149,7 @@ fn ready(facts: &Facts<'_>) -> ConditionValue {
         return refused;
     }
     if facts.sync != Sync::UpToDate {
-        return not(synced(&facts.sync));
+        return not(synced(facts));
     }
     if matches!(facts.rollout, Some(Step::Stalled(_))) {
         return progressing(facts);
@@ -212,7 +215,7 @@ fn trust_distributed(facts: &Facts<'_>) -> ConditionValue {
 fn progressing(facts: &Facts<'_>) -> ConditionValue {
     let Some(step) = &facts.rollout else {
         let message = "the operator restarts no member while Synced is not True";
-        return (ConditionStatus::Unknown, synced(&facts.sync).1, message.to_owned());
+        return (ConditionStatus::Unknown, synced(facts).1, message.to_owned());
     };
     let needs_all = facts
         .group
@@ -301,8 +304,8 @@ fn keys_wrapped(facts: &Facts<'_>) -> Option<ConditionValue> {
 }
 
 fn storage_resizing(facts: &Facts<'_>) -> ConditionValue {
-    if matches!(facts.sync, Sync::Disabled | Sync::Paused | Sync::Nothing) {
-        return synced(&facts.sync);
+    if matches!(facts.sync, Sync::Disabled | Sync::Nothing) {
+        return synced(facts);
     }
     let notes = facts.volumes.iter().filter_map(|(member, volume)| match volume {
         Volume::CannotGrow(why) => Some((Reason::ResizeRefused, format!("{member}: {why}"))),

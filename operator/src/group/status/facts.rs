@@ -49,10 +49,8 @@ pub struct Facts<'a> {
 pub enum Sync {
     /// Every object was as wanted already, or has been written.
     UpToDate,
-    /// An annotation has disabled reconciling, so nothing was compared.
+    /// An annotation or `spec.paused` has disabled reconciling, so nothing was compared.
     Disabled,
-    /// The deprecated `spec.paused` has done the same.
-    Paused,
     /// The group is invalid, so nothing was written.
     Nothing,
     /// Somebody else has added fields to one of our objects, and an apply does not remove them.
@@ -67,7 +65,7 @@ pub enum Sync {
 
 impl Facts<'_> {
     /// The members whose signers report another policy than the newest valid one.
-    pub fn with_older_policy(&self) -> impl Iterator<Item = &Line> {
+    pub(crate) fn with_older_policy(&self) -> impl Iterator<Item = &Line> {
         let signed = self.policy.and_then(|policy| policy.spec.signed.as_deref()).unwrap_or_default();
         let signed = PolicyFile::hash(signed.as_bytes());
         let differs = move |line: &&Line| {

@@ -83,7 +83,7 @@ pub struct Storage {
 
 impl Local {
     /// The ports of its Kaspa nodes.
-    pub fn kaspa_ports(&self) -> impl Iterator<Item = u16> {
+    pub(crate) fn kaspa_ports(&self) -> impl Iterator<Item = u16> {
         self.endpoints.iter().filter_map(|endpoint| endpoint.rsplit_once(':')?.1.parse().ok())
     }
 }

@@ -25,7 +25,7 @@ const NOBODY: &str = "?";
 
 impl Client {
     /// The names that the members behind a URL report. A load balancer has several. The probes carry no token. Members
-    /// that are down, or older than 0.2.0, are not found.
+    /// that are down are not found.
     pub async fn members_at(url: &Url) -> BTreeSet<String> {
         let (mut members, mut in_vain, mut probes) = (BTreeSet::new(), 0, FuturesUnordered::new());
         while members.len() <= usize::from(MAX_MEMBERS) {
@@ -69,7 +69,7 @@ impl Client {
         }
         last.and_then(|response| match response.status.is_success() {
             true => Err(Error::Connection(
-                "only signers of version 0.1 respond at this URL: use a separate URL for each member".into(),
+                "the responses at this URL lack the header Igra-Member: let the proxy pass it, or use a URL for each member".into(),
             )),
             false => Ok(response),
         })

@@ -15,7 +15,6 @@ const MAX_NAME_BYTES: usize = 40;
 /// The owners of a group.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
-#[non_exhaustive]
 pub struct Owners {
     /// How many of them must sign a policy.
     pub threshold: u8,

@@ -174,7 +174,7 @@ fn below(parent: &str, checked: Result<(), Problem>) -> Result<(), Problem> {
     checked.map_err(|problem| Problem { key: format!("{parent}.{}", problem.key), ..problem })
 }
 
-/// A source as the file has it. Keys with their default are left out if signers of an older version do not know them.
+/// A source as the file has it. Some keys are left out while they have their default, so that signed texts keep their bytes.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 struct SourceForm {

@@ -1,7 +1,7 @@
 //! Reads and writes fields that a later version added at the end of a body.
 //!
-//! A missing field gets its default value, so a body of an earlier version can be read. A default value is not written,
-//! so a member of an earlier version can read the body while the field has its default. Each value has only one
+//! A missing field gets its default value, so a body of 0.4 can be read. A default value is not written,
+//! so a member of 0.4 can read the body while the field has its default. Each value has only one
 //! encoding: an explicitly written default is rejected.
 
 use std::io::{Chain, Error, ErrorKind, Read, Result, Write};

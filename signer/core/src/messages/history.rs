@@ -52,7 +52,6 @@ pub struct EndedEvent {
 
 /// A page of history with the payments that a spending limit may still count.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
-#[non_exhaustive]
 pub struct PaidHistory {
     /// The paid and voided requests.
     pub page: History,
@@ -62,7 +61,6 @@ pub struct PaidHistory {
 
 /// A page of history whose interval may contain a mark.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
-#[non_exhaustive]
 pub struct MarkedHistory {
     /// The page.
     pub history: PaidHistory,
@@ -72,7 +70,6 @@ pub struct MarkedHistory {
 
 /// A final payment, as far as spending limits need it.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
-#[non_exhaustive]
 pub struct PastPayment {
     /// The paid request.
     pub event: EventKey,

@@ -17,7 +17,6 @@ pub(crate) type StopKey = [u8; 32];
 
 /// A query for the next page of a member's cancels, vetoes and freezes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
-#[non_exhaustive]
 pub struct AskStops {
     /// The sender's quarantine tag. No response from before the loss of its database can contain it.
     pub tag: [u8; 32],
@@ -27,7 +26,6 @@ pub struct AskStops {
 
 /// A page of the sender's cancels, vetoes and freezes, in the order of their keys.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
-#[non_exhaustive]
 pub struct StopsMessage {
     /// The query to which this page responds, if there was one. An empty page is the last one.
     pub asked: Option<AskStops>,
@@ -46,7 +44,6 @@ pub struct RequestStopsMessage {
 
 /// A cancel, veto or freeze that is in force at the sender, with its author's name.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
-#[non_exhaustive]
 pub enum NamedStop {
     /// The cancel of a request that no final transaction has paid or voided yet.
     Cancel {

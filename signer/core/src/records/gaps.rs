@@ -16,6 +16,11 @@ const MAX_GAPS: usize = 16;
 /// A wildcard: an id that ends with it matches all ids with that prefix.
 pub(crate) const ANY: &str = "*";
 
+/// The row `KEY_DATE`: the end of the unread chain, an unused score, and the members that have contradicted the date.
+pub(super) type StoredKeyDate = (Option<u64>, Option<u64>, BTreeSet<MemberIndex>);
+/// The row `GAP_HOLD`: the start of the gap, and an unused flag.
+pub(super) type StoredGapHold = Option<(u64, bool)>;
+
 /// A range of DAA scores, both ends included, that this member's node did not show at final depth.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub(crate) struct Gap {
@@ -39,30 +44,6 @@ pub(crate) enum GapState {
 /// All gaps in the order of the chain. They neither overlap nor touch.
 #[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub(crate) struct GapList(pub Vec<Gap>);
-
-/// Whether this signer holds all events because of a gap. An earlier release may have left an open gap without a hold.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
-pub(crate) enum GapHold {
-    #[default]
-    Over,
-    Open {
-        /// The DAA score at which the first gap that causes the hold begins.
-        from: u64,
-        /// Only earlier releases use this.
-        has_failed: bool,
-    },
-}
-
-/// The assumption that the group paid nothing before this member's key was created.
-#[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
-pub(crate) struct KeyDate {
-    /// The chain is unread up to this DAA score, which lies before the creation of the key.
-    pub unread: Option<u64>,
-    /// Only earlier releases use this.
-    pub first_paid: Option<u64>,
-    /// The members that reported a payment in the unread part to an earlier release. That part is then a gap.
-    pub contradicted_by: BTreeSet<MemberIndex>,
-}
 
 /// The record that this signer continues without its payment history. An administrator released it, or it has a new
 /// database, an empty wallet, and a key that is older than its Kaspa node's pruning window.

@@ -2,7 +2,7 @@
 
 use std::{collections::BTreeMap, fmt};
 
-use super::row::Family;
+use super::row::{Family, RecordError};
 
 /// Read access to the rows of a signer's database.
 ///
@@ -40,5 +40,27 @@ impl Journal for Rows {
 
     fn count(&self, family: Family) -> u64 {
         self.keys().filter(|(of, _)| *of == family).count() as u64
+    }
+}
+
+/// Visits the rows whose keys begin with `prefix`. Pages start small, because the last page reads past the prefix.
+pub(crate) fn each_row(
+    journal: &dyn Journal,
+    family: Family,
+    prefix: &[u8],
+    mut row: impl FnMut(&[u8], &[u8]) -> Result<(), RecordError>,
+) -> Result<(), RecordError> {
+    const PAGE: usize = 1_000;
+    let (mut from, mut limit) = (prefix.to_vec(), 4);
+    loop {
+        let page = journal.rows_from(family, &from, limit);
+        for (key, value) in &page {
+            if !key.starts_with(prefix) {
+                return Ok(());
+            }
+            row(key, value)?;
+        }
+        let Some((last, _)) = page.last().filter(|_| page.len() == limit) else { return Ok(()) };
+        (from, limit) = ([last.as_slice(), &[0]].concat(), PAGE.min(2 * limit));
     }
 }

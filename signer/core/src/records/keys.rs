@@ -85,10 +85,6 @@ pub(crate) fn split_paid_key(key: &[u8]) -> (u64, EventKey) {
     (u64::from_be_bytes(*accepted), EventKey::from_bytes(event))
 }
 
-pub(crate) fn coin_key(coin: &Outpoint) -> Vec<u8> {
-    [vec![COIN], spend_key(coin)].concat()
-}
-
 pub(crate) fn statement_key(event: &EventKey, from: MemberIndex) -> Vec<u8> {
     [prefixed(STATEMENT, event.as_bytes()), vec![from.0]].concat()
 }

@@ -9,7 +9,7 @@ use igra_tx::{EventKey, Proposal};
 
 use super::{
     chain::ChainRecord,
-    journal::Journal,
+    journal::{Journal, each_row},
     keys::*,
     open::Records,
     promise::ApprovalRecord,
@@ -17,7 +17,6 @@ use super::{
     row::{Family, RecordError, Row},
 };
 
-const PAGE: usize = 1_000;
 /// Column families that have only rows of open items. They are read first, and in full.
 const WHOLE: [Family; 3] = [Family::Meta, Family::Volume, Family::Held];
 
@@ -32,7 +31,7 @@ impl Records {
         for family in WHOLE {
             each_row(&*journal, family, &[], |key, value| records.take(family, key, value))?;
         }
-        for prefix in [STATEMENT, DISPUTED, UNSEEN, COIN] {
+        for prefix in [STATEMENT, DISPUTED, UNSEEN] {
             each_row(&*journal, Family::Chain, &[prefix], |key, value| {
                 records.take(Family::Chain, key, value)
             })?;
@@ -49,6 +48,7 @@ impl Records {
         records.load_approved_proposals(&*journal)?;
         records.last_promise = last_promise(&*journal);
         records.finish()?;
+        records.migrate(&*journal)?;
         records.journal = Some(journal);
         Ok(records)
     }
@@ -114,7 +114,7 @@ impl Records {
             }
             Ok(())
         })?;
-        self.index = index;
+        self.repairs = index;
         Ok(())
     }
 
@@ -136,27 +136,6 @@ impl Records {
         key: &[u8],
     ) -> Result<(), RecordError> {
         journal.get(family, key).map_or(Ok(()), |value| self.take(family, key, &value))
-    }
-}
-
-/// Visits the rows whose keys begin with `prefix`. Pages start small, because the last page reads past the prefix.
-pub(crate) fn each_row(
-    journal: &dyn Journal,
-    family: Family,
-    prefix: &[u8],
-    mut row: impl FnMut(&[u8], &[u8]) -> Result<(), RecordError>,
-) -> Result<(), RecordError> {
-    let (mut from, mut limit) = (prefix.to_vec(), 4);
-    loop {
-        let page = journal.rows_from(family, &from, limit);
-        for (key, value) in &page {
-            if !key.starts_with(prefix) {
-                return Ok(());
-            }
-            row(key, value)?;
-        }
-        let Some((last, _)) = page.last().filter(|_| page.len() == limit) else { return Ok(()) };
-        (from, limit) = ([last.as_slice(), &[0]].concat(), PAGE.min(2 * limit));
     }
 }
 

@@ -1,19 +1,16 @@
 //! The records that a signer reads from its database at a start.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    sync::Arc,
-};
+use std::{collections::BTreeMap, sync::Arc};
 
 use igra_group::MemberIndex;
-use igra_tx::{EventKey, Outpoint, Partial, Proposal, ProposalId, Script, TransactionId};
+use igra_tx::{EventKey, Partial, Proposal, ProposalId, Script, TransactionId};
 
 use super::{
     audit::{AuditLog, PeerLog, Refusals},
     chain::{ChainRecord, Cursor, ParentRecord},
     event::{EventRecord, Objection, Unloaded},
     event_index::EventIndex,
-    gaps::{GapHold, GapList, KeyDate, LostHistory, Statements},
+    gaps::{GapList, LostHistory, Statements},
     journal::Journal,
     policy::{PreviousPolicy, SourceNames, VolumeEntry},
     promise::{ApprovalRecord, CertificateRecord, Equivocation, OutboxRecord},
@@ -55,12 +52,12 @@ pub struct Records {
     pub(crate) approvals: BTreeMap<u64, ApprovalRecord>,
     pub(crate) proposals: BTreeMap<ProposalId, Proposal>,
     pub(crate) gaps: GapList,
-    /// The UTXOs that earlier releases kept. A start deletes them.
-    pub(crate) coins: BTreeSet<Outpoint>,
-    pub(crate) gap_hold: GapHold,
+    /// The start of the first gap because of which this signer holds all events.
+    pub(crate) held_from: Option<u64>,
     pub(crate) lost: Option<LostHistory>,
     pub(crate) source_names: SourceNames,
-    pub(crate) key_date: KeyDate,
+    /// The chain is unread up to this DAA score, which lies before the creation of the member's key.
+    pub(crate) unread: Option<u64>,
     /// Whether the signer process found that the database lacks writes that were synced.
     pub(crate) is_behind: bool,
     /// Events that too few members reported as paid or voided in a gap, each with one reported transaction.
@@ -89,8 +86,8 @@ pub struct Records {
     pub(crate) peer_logs: BTreeMap<MemberIndex, PeerLog>,
     /// The last promise number that was used.
     pub(crate) last_promise: u64,
-    /// The rows of the `live` family, if the database did not have this family yet.
-    pub(crate) index: Vec<Row>,
+    /// The rows that bring an earlier release's database up to date.
+    pub(crate) repairs: Vec<Row>,
     /// The database, for later lookups.
     pub(crate) journal: Option<Arc<dyn Journal>>,
 }

@@ -4,7 +4,7 @@ use borsh::{BorshDeserialize, BorshSerialize};
 use igra_group::ConfigDigest;
 use igra_tx::{EventKey, Outpoint, Proposal, ProposalId, SignedTransaction};
 use schemars::JsonSchema;
-use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde::{Deserialize, Serialize};
 
 use crate::values::UnixSeconds;
 
@@ -44,36 +44,10 @@ pub struct Equivocation {
     /// When the second proposal was received.
     pub utc: UnixSeconds,
     /// Both signed approvals in hex. The first one may be missing.
-    #[serde(flatten, serialize_with = "envelope_fields", deserialize_with = "either_field")]
-    #[schemars(with = "EnvelopeFields")]
     pub envelope: [Option<String>; 2],
-}
-
-#[derive(Serialize, JsonSchema)]
-pub(crate) struct EnvelopeFields {
-    /// Both signed approvals in hex. The first one may be missing.
-    envelope: [Option<String>; 2],
-    /// The same as `envelope`.
-    #[schemars(extend("deprecated" = true))]
-    sealed: [Option<String>; 2],
 }
 
 /// Whether a proposal spends one of these UTXOs.
 pub(crate) fn spends_any(proposal: &Proposal, coins: &[Outpoint]) -> bool {
     proposal.inputs.iter().any(|coin| coins.contains(&coin.outpoint))
-}
-
-/// Writes the JSON field `envelope` under both of its names.
-pub(crate) fn envelope_fields<S: Serializer>(both: &[Option<String>; 2], to: S) -> Result<S::Ok, S::Error> {
-    EnvelopeFields { envelope: both.clone(), sealed: both.clone() }.serialize(to)
-}
-
-/// Reads the field `envelope` under either of its names, because some releases send only one.
-fn either_field<'de, D: Deserializer<'de>>(from: D) -> Result<[Option<String>; 2], D::Error> {
-    #[derive(Deserialize)]
-    struct EnvelopeAliases {
-        envelope: Option<[Option<String>; 2]>,
-        sealed: Option<[Option<String>; 2]>,
-    }
-    EnvelopeAliases::deserialize(from).map(|fields| fields.envelope.or(fields.sealed).unwrap_or_default())
 }

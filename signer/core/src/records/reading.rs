@@ -12,6 +12,7 @@ use igra_tx::{Outpoint, TransactionId};
 use super::{
     audit::{AuditEntry, AuditLog},
     chain::{ChainRecord, ParentRecord},
+    gaps::{StoredGapHold, StoredKeyDate},
     journal::Journal,
     keys::*,
     open::Records,
@@ -131,10 +132,12 @@ impl Records {
             Family::Meta if key.len() == 2 && key[0] == PEER_LOG => {
                 self.peer_logs.insert(MemberIndex(key[1]), row.read()?);
             }
-            Family::Meta if key == GAP_HOLD => self.gap_hold = row.read()?,
+            Family::Meta if key == GAP_HOLD => {
+                self.held_from = row.read::<StoredGapHold>()?.map(|(from, _)| from)
+            }
             Family::Meta if key == LOST_HISTORY => self.lost = Some(row.read()?),
             Family::Meta if key == SOURCE_NAMES => self.source_names = row.read()?,
-            Family::Meta if key == KEY_DATE => self.key_date = row.read()?,
+            Family::Meta if key == KEY_DATE => self.unread = row.read::<StoredKeyDate>()?.0,
             Family::Meta if key == SETTLED => self.settled_below = row.read()?,
             Family::Meta if key == OWNED => self.signed_policy = Some(row.read()?),
             Family::Meta if key == OWN_DATABASE => self.own_database = Some(row.read()?),
@@ -177,7 +180,6 @@ impl Records {
                 let unseen = ChainRecord { unseen: true, body: Vec::new(), ..row.read()? };
                 drop(self.chain.insert(row.tail()?, unseen));
             }
-            Family::Chain if key.first() == Some(&COIN) => drop(self.coins.insert(row.keyed_by(coin_key)?)),
             // These rows are looked up when needed.
             Family::Chain if key.first() == Some(&REQUEST_STOPS) => drop(row.read::<Vec<Stop>>()?),
             // Kinds that a later version may add.

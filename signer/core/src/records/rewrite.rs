@@ -2,7 +2,7 @@
 
 use super::{
     audit::{AuditLog, Refusals},
-    gaps::{GapHold, GapList},
+    gaps::GapList,
     journal::Journal,
     keys::{accepted_key, parent_key, unseen_key},
     open::Records,
@@ -40,11 +40,10 @@ impl Records {
             approvals,
             proposals,
             gaps,
-            coins,
-            gap_hold,
+            held_from,
             lost,
             source_names,
-            key_date,
+            unread,
             is_behind: _,
             disputed,
             statements,
@@ -65,7 +64,7 @@ impl Records {
             refusals,
             peer_logs,
             last_promise: _,
-            index: _,
+            repairs: _,
             // The rows of accepted events stay unchanged on disk.
             accepted: _,
             journal,
@@ -92,11 +91,10 @@ impl Records {
         rows.extend(approvals.values().map(Row::approval));
         rows.extend(proposals.iter().map(|(id, body)| Row::proposal(id, body)));
         rows.extend((*gaps != GapList::default()).then(|| Row::gaps(gaps)));
-        rows.extend(coins.iter().map(Row::coin));
-        rows.extend((*gap_hold != GapHold::Over).then(|| Row::gap_hold(*gap_hold)));
+        rows.extend(held_from.is_some().then(|| Row::gap_hold(*held_from)));
         rows.extend(lost.iter().map(Row::lost_history));
         rows.extend((!source_names.0.is_empty()).then(|| Row::source_names(source_names)));
-        rows.extend((*key_date != Default::default()).then(|| Row::key_date(key_date)));
+        rows.extend(unread.is_some().then(|| Row::key_date(*unread)));
         rows.extend(disputed.iter().map(|(event, by)| Row::disputed(event, by)));
         rows.extend(statements.iter().map(|((event, from), said)| Row::statement(event, *from, said)));
         rows.extend(parents.iter().map(|(id, record)| {

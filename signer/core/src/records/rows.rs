@@ -8,7 +8,7 @@ use super::{
     audit::{AuditEntry, AuditLog, PeerLog, Refusals},
     chain::{ChainRecord, Cursor, ParentRecord},
     event::{Closed, EventRecord, Objection, RefusedEvent, Tombstone},
-    gaps::{GapHold, GapList, KeyDate, LostHistory, Statement},
+    gaps::{GapList, LostHistory, Statement, StoredGapHold, StoredKeyDate},
     keys::*,
     policy::{PreviousPolicy, SourceNames, VolumeEntry},
     promise::{ApprovalRecord, CertificateRecord, Equivocation, OutboxRecord},
@@ -52,13 +52,11 @@ rows! {
     forget_baseline() = promised_deletion(Meta, BASELINE);
     ruling(ruling: &Ruling) = promise(Meta, ruling_key(ruling), ruling);
     forget_ruling(ruling: &Ruling) = deletion(Meta, ruling_key(ruling));
-    /// The name of the guardian of the veto or freeze with this `ruling_hash`. Earlier releases skip the row.
+    /// The name of the guardian of the veto or freeze with this `ruling_hash`.
     guardian(stop: &[u8; 32], name: &String) = promise(Meta, prefixed(GUARDIAN, stop), name);
     forget_guardian(stop: &[u8; 32]) = deletion(Meta, prefixed(GUARDIAN, stop));
-    /// Earlier releases skip the row.
     unchecked_dates(dates: (UnixSeconds, UnixSeconds)) = fact(Meta, UNCHECKED_DATES, &dates);
     dates_checked() = deletion(Meta, UNCHECKED_DATES);
-    /// Earlier releases skip the row.
     settled_below(daa_score: u64) = fact(Meta, SETTLED, &daa_score);
     past(past: &Past) = promise(Meta, PAST, past);
     first_start(first_start: FirstStart) = promise(Meta, BIRTH, &first_start);
@@ -109,15 +107,13 @@ rows! {
     refused(place: u64, record: &RefusedEvent) = fact(Ring, place.to_be_bytes(), record);
     reorganised(id: &TransactionId) = deletion(Chain, accepted_key(id));
     /// An accepted transaction whose outcome is unknown because of a gap. The chain does not show it again, so the row
-    /// is synced. Earlier versions skip the row, and treat the transaction as removed by a reorganisation.
+    /// is synced.
     unseen(id: &TransactionId, record: &ChainRecord) = promise(Chain, unseen_key(id), record);
     forget_unseen(id: &TransactionId) = deletion(Chain, unseen_key(id));
     gaps(gaps: &GapList) = promise(Chain, GAP, gaps);
-    /// A UTXO of the group, as earlier releases stored it. Only tests write this row.
-    coin(coin: &Outpoint) = fact(Chain, coin_key(coin), coin);
-    forget_coin(coin: &Outpoint) = deletion(Chain, coin_key(coin));
+    forget_coin(key: &[u8]) = deletion(Chain, key);
     lost_history(lost: &LostHistory) = promise(Meta, LOST_HISTORY, lost);
-    key_date(key_date: &KeyDate) = promise(Meta, KEY_DATE, key_date);
+    key_date(unread: Option<u64>) = promise(Meta, KEY_DATE, &StoredKeyDate::from((unread, None, Default::default())));
     source_names(names: &SourceNames) = promise(Meta, SOURCE_NAMES, names);
     disputed(event: &EventKey, by: &TransactionId) = promise(Chain, disputed_key(event), by);
     /// Deletes the dispute about an event, because the event is now known to have ended.
@@ -155,9 +151,10 @@ impl Row {
         Self { promise: record.is_final, ..Self::fact(Family::Chain, accepted_key(id), record) }
     }
 
-    pub(crate) fn gap_hold(gap_hold: GapHold) -> Self {
-        let row = Self::promise(Family::Meta, GAP_HOLD, &gap_hold);
-        Self { value: row.value.filter(|_| gap_hold != GapHold::Over), ..row }
+    pub(crate) fn gap_hold(from: Option<u64>) -> Self {
+        let stored: StoredGapHold = from.map(|from| (from, false));
+        let row = Self::promise(Family::Meta, GAP_HOLD, &stored);
+        Self { value: row.value.filter(|_| from.is_some()), ..row }
     }
 
     fn promise(family: Family, key: impl AsRef<[u8]>, value: &impl BorshSerialize) -> Self {

@@ -8,7 +8,7 @@ use crate::{
     tests::kit::event,
 };
 use igra_group::{ConfigDigest, MemberIndex};
-use igra_tx::{Outpoint, ProposalId, TransactionId};
+use igra_tx::{ProposalId, TransactionId};
 use proptest::prelude::*;
 
 fn stored(row: Row) -> (Family, Vec<u8>, Vec<u8>) {
@@ -155,13 +155,12 @@ fn a_statement_under_the_key_of_another_event_is_damaged() {
 }
 
 #[test]
-fn a_utxo_or_a_freeze_under_the_key_of_another_is_damaged() {
-    let coin = |index| Row::coin(&Outpoint { transaction: TransactionId::from_bytes([1; 32]), index });
+fn a_freeze_under_the_key_of_another_is_damaged() {
     let freeze = |time| {
         let says = Says::Stop { time: UnixSeconds(time), reason: "a leak".to_owned(), event: None };
         Row::ruling(&Ruling { public_key: "anna".to_owned(), says, signature: [0; 64] })
     };
-    for (mine, other) in [(coin(0), coin(1)), (freeze(0), freeze(1))] {
+    for (mine, other) in [(freeze(0), freeze(1)), (freeze(1), freeze(0))] {
         assert_eq!(Records::read([stored(mine.clone())]).unwrap().rows(), std::slice::from_ref(&mine));
         let damaged = RecordError::Damaged { family: other.family, key: hex::encode(&other.key) };
         assert_eq!(Records::read([stored(Row { key: other.key, ..mine })]).err(), Some(damaged));

@@ -9,7 +9,7 @@ use super::{
     audit::{AuditEntry, AuditFact, AuditLog, PeerLog, Refusals},
     chain::{ChainRecord, Cursor, ParentRecord},
     event::{Closed, EventRecord, Objection, RefusedEvent, Tombstone},
-    gaps::{GapHold, GapList, KeyDate, LostHistory, Statement},
+    gaps::{GapList, LostHistory, Statement, StoredGapHold, StoredKeyDate},
     policy::{PreviousPolicy, SourceNames, VolumeEntry},
     promise::{ApprovalRecord, CertificateRecord, Equivocation, OutboxRecord},
     readiness::{
@@ -37,7 +37,7 @@ macro_rules! unchanged {
 unchanged! {
     u64, bool, Digest, Halt, HaltStops, MarkRecord, Vec<Stop>, Quarantine, FirstStart, Vec<Intervention>, Vec<Equivocation>, TransactionId,
     (UnixSeconds, UnixSeconds),
-    ProposalId, Partial, Proposal, Outpoint, GapHold, LostHistory, SourceNames, KeyDate, ApprovalRecord,
+    ProposalId, Partial, Proposal, Outpoint, StoredGapHold, LostHistory, SourceNames, StoredKeyDate, ApprovalRecord,
     CertificateRecord, OutboxRecord, Statement, ParentRecord, VolumeEntry, Objection, Script, RefusedEvent,
     AuditLog, Refusals, PeerLog, SignedPolicyRecord, Ruling, Prohibitions, String, ChainRecord, Past, GapList, Cursor
 }
@@ -90,7 +90,7 @@ impl Recorded for Succession {
             6 => borsh::from_slice(bytes).ok()?,
             _ => return borsh::from_slice(bytes).ok(),
         };
-        // At the start, `claim` is cleared again if no intervention records a release.
+        // `migrate` clears `claim` again if no intervention records a release.
         Some(Self { from, unseen, known, begun, claim: begun.map(|_| ReleaseClaim::Over) })
     }
 }

@@ -115,7 +115,7 @@ pub struct MemberView {
     pub software: Option<String>,
     /// When this signer last heard from the member. None if it has not since it started.
     pub last_heard: Option<UnixSeconds>,
-    /// The health that the member reports while it is connected. None for a member of an earlier version.
+    /// The health that the member reports while it is connected.
     pub health: Option<MemberHealth>,
     /// Whether the member reports that it is in quarantine.
     pub quarantined: bool,

@@ -4,12 +4,9 @@ use borsh::{BorshDeserialize, BorshSerialize};
 use igra_group::MemberIndex;
 use igra_tx::{EventKey, Partial, ProposalId, Script, TransactionId};
 
-use crate::{
-    messages::EndedEvent,
-    values::{
-        ChainUpdate, ClosedEvent, Evidence, EvidenceFault, Policy, SourceName, SubmitOutcome, VerifiedEvent,
-        WalletUpdate,
-    },
+use crate::values::{
+    ChainUpdate, ClosedEvent, Evidence, EvidenceFault, Policy, SourceName, SubmitOutcome, VerifiedEvent,
+    WalletUpdate,
 };
 
 /// Indications that a database may have lost signing records. The signer detects them before it opens the database.

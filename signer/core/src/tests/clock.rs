@@ -86,7 +86,6 @@ fn invariant_23_a_clock_step_renews_no_daily_limit() {
     assert_eq!(code(&signer), Some(DenialCode::VolumeExceeded));
 }
 
-/// Seeds 770023, 770795, 772640, 772667 and 5000649 of version 0.3.
 #[test]
 fn a_cancel_that_a_clock_dated_in_the_future_gets_its_void_in_time() {
     let (mut signer, invoice) = approver(Q2);

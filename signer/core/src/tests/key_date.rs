@@ -6,7 +6,6 @@ use super::*;
 use crate::{
     AcceptedBlock, AcceptedTransaction, BlockId, Incomplete, Row,
     messages::{AskHistory, EndedEvent, History},
-    records::KeyDate,
     tests::kit::TIMING,
 };
 
@@ -116,9 +115,8 @@ fn the_member_asks_its_peers_until_they_have_reported_what_was_paid_before_its_k
 #[test]
 fn a_key_date_that_was_contradicted_under_an_earlier_release_becomes_a_gap() {
     let mut signer = beside_an_empty_wallet();
-    let contradicted_by = [MemberIndex(0)].into();
-    let row = Row::key_date(&KeyDate { unread: Some(BEGAN), first_paid: None, contradicted_by });
-    signer.rows.insert((row.family, row.key), row.value.unwrap());
+    let (row, stored) = (Row::key_date(None), (4_u8, Some(BEGAN), None::<u64>, vec![MemberIndex(0)]));
+    signer.rows.insert((row.family, row.key), borsh::to_vec(&stored).unwrap());
 
     signer.restart();
 

@@ -113,11 +113,12 @@ fn a_restart_does_not_end_the_hold_for_a_gap() {
 /// A signer with a gap that an earlier release explained by the wallet's coins, of which it kept one.
 fn with_an_explained_gap(mut signer: Signer) -> Signer {
     let shown = coins(&signer, &[10, 20, 30]);
-    let kept = crate::Row::coin(&shown[0].outpoint);
+    let kept = borsh::to_vec(&(4_u8, shown[0].outpoint)).unwrap();
     comes_back(&mut signer, shown);
     signer.rows.remove(&(Family::Meta, b"comparison".to_vec())).unwrap();
-    signer.rows.insert((kept.family, kept.key.clone()), kept.value.unwrap());
+    signer.rows.insert((Family::Chain, b"old coin".to_vec()), kept);
     restarts_with(&mut signer, &[10, 20, 30]);
+    assert!(!signer.rows.contains_key(&(Family::Chain, b"old coin".to_vec())));
     for other in [0, 2] {
         signer.take(Input::PeerUp(MemberIndex(other)));
     }

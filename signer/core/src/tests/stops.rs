@@ -63,7 +63,7 @@ fn members_that_withhold_different_payments_still_agree_on_a_void() {
     assert_eq!((trio.of_kind(ProposalKind::Void).len(), trio.paid_at(&key(&invoice))), (1, None));
 }
 
-/// Seeds 772626 and 5007911 of version 0.3 were stuck, because the void needed the member that lacked the cancel.
+/// The void needs the member that lacks the cancel.
 #[test]
 fn invariant_22_a_cancel_reaches_a_member_that_was_away_also_during_a_halt() {
     let mut trio = Trio::new(&policy(), &[50 * KAS; 4]);

@@ -211,7 +211,7 @@ impl Policy {
     /// See [`PolicyDigest`].
     pub fn digest(&self) -> PolicyDigest {
         let mut bytes = borsh::to_vec(self).expect("a vector takes all bytes");
-        // A policy that uses no newer field keeps its digest, for old audit entries and for members of an older version.
+        // A policy that uses no newer field keeps its digest, for old audit entries and for members of 0.4.
         let unused = [
             (self.lanes.is_empty(), EMPTY_SINCE_12.len()),
             (

@@ -27,7 +27,7 @@ pub(super) struct Metadata<'a> {
 impl<'a> Metadata<'a> {
     /// The two kinds have 68 and 1096 bytes before their signatures. The difference is no multiple of 65, so no bytes can be
     /// read as both.
-    pub fn parse(bytes: &'a [u8], id: [u8; 32]) -> Result<Self, VerifyError> {
+    pub(super) fn parse(bytes: &'a [u8], id: [u8; 32]) -> Result<Self, VerifyError> {
         let parsed = [of_message_id, of_merkle_root].into_iter().find_map(|kind| {
             let mut reader = ByteReader { rest: bytes };
             let (tree_hook, checkpoint) = (HexBytes(reader.array()?), kind(&mut reader, id)?);
@@ -39,7 +39,7 @@ impl<'a> Metadata<'a> {
 }
 
 impl Checkpoint {
-    pub fn hash(&self, origin: u32, tree_hook: HexBytes<32>) -> [u8; 32] {
+    pub(super) fn hash(&self, origin: u32, tree_hook: HexBytes<32>) -> [u8; 32] {
         keccak(&[&domain_hash(origin, tree_hook), &self.root, &self.index.to_be_bytes(), &self.message_id])
     }
 }

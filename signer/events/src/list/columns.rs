@@ -12,7 +12,6 @@ use super::{
 
 /// The columns that the user has chosen, each by its header or its letter.
 #[derive(Clone, Debug, Default)]
-#[non_exhaustive]
 pub struct Choice {
     /// The recipients' addresses.
     pub address_column: Option<String>,
@@ -24,7 +23,6 @@ pub struct Choice {
 
 /// The indexes of a payment's fields in a row, counted from 0.
 #[derive(Clone, Copy, Debug)]
-#[non_exhaustive]
 pub struct Columns {
     /// `None` in a list without ids.
     pub id: Option<usize>,

@@ -40,7 +40,10 @@ pub(super) fn check_row(head: &Head<'_>, columns: &Columns, row: &table::Row<'_>
         columns.unused().any(|it| it == at) && !units::is_currency_column(name) && !status::is_column(name)
     };
     match (0..columns.width).find(|at| row.field(*at).contains(REPLACEMENT) && !is_ignored(*at)) {
-        Some(at) => Err(format!("the column {} has a character that cannot be read, because the file {SAVE}", label(head, at))),
+        Some(at) => Err(format!(
+            "the column {} has a character that cannot be read, because the file {SAVE}",
+            label(head, at)
+        )),
         None => Ok(()),
     }
 }

@@ -20,7 +20,7 @@ pub(super) struct Head<'a> {
 }
 
 impl<'a> Head<'a> {
-    pub fn find(text: &'a str, amount_column: Option<&str>) -> Result<Self, ListError> {
+    pub(super) fn find(text: &'a str, amount_column: Option<&str>) -> Result<Self, ListError> {
         let first = table::find(text, |row| is_payment(&Vec::from_iter(row.fields()))).map(|(row, _)| row);
         let above = Vec::from_iter(first.iter().flat_map(|first| possible_headers(text, first)));
         let is_over_amount = |(name, field): (&str, &str)| {
@@ -65,23 +65,23 @@ impl<'a> Head<'a> {
         Ok(Self { text, delimiter: row.delimiter, number: 0, names: Vec::new() })
     }
 
-    pub fn titles(&self) -> impl Iterator<Item = Row<'a>> {
+    pub(super) fn titles(&self) -> impl Iterator<Item = Row<'a>> {
         let rows = Rows::new(self.text, self.delimiter).map_while(Result::ok);
         rows.take_while(|row| row.number < self.number).filter(|row| !row.text.starts_with("sep="))
     }
 
     /// All rows below the header.
-    pub fn rows(&self) -> impl Iterator<Item = csv::Result<Row<'a>>> {
+    pub(super) fn rows(&self) -> impl Iterator<Item = csv::Result<Row<'a>>> {
         Rows::new(self.text, self.delimiter)
             .skip_while(|row| row.as_ref().is_ok_and(|row| row.number <= self.number))
     }
 
     /// The rows below the header that have an address.
-    pub fn payments(&self) -> impl Iterator<Item = Row<'a>> {
+    pub(super) fn payments(&self) -> impl Iterator<Item = Row<'a>> {
         self.rows().map_while(Result::ok).filter(|row| row.fields().any(address::is_like))
     }
 
-    pub fn name(&self, at: usize) -> &str {
+    pub(super) fn name(&self, at: usize) -> &str {
         self.names.get(at).map_or("", String::as_str)
     }
 }

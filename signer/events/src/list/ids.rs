@@ -44,7 +44,7 @@ pub(super) struct Candidates {
 }
 
 impl Candidates {
-    pub fn find(head: &Head<'_>, columns: &Columns) -> Self {
+    pub(super) fn find(head: &Head<'_>, columns: &Columns) -> Self {
         let rows = Vec::from_iter(head.payments().take(SAMPLE));
         let ids = |at: usize| rows.iter().filter_map(move |row| id_in(row, at));
         let is_free = |at: &usize| Some(*at) != columns.id && *at != columns.address && *at != columns.amount;
@@ -67,7 +67,7 @@ impl Candidates {
     }
 
     /// How to use one of the likely columns, for a person. `None` if there is none.
-    pub fn offer(&self, head: &Head<'_>) -> Option<String> {
+    pub(super) fn offer(&self, head: &Head<'_>) -> Option<String> {
         let first = *self.likely.first()?;
         let gaps = Vec::from_iter(self.likely.iter().map(|at| (*at, first_gap(head, *at))));
         let complete = Vec::from_iter(gaps.iter().filter(|(_, gap)| gap.is_none()).map(|(at, _)| *at));

@@ -28,7 +28,7 @@ struct Values {
 }
 
 impl Overview {
-    pub fn add(&mut self, row: &Row<'_>, columns: &Columns) {
+    pub(super) fn add(&mut self, row: &Row<'_>, columns: &Columns) {
         self.rows += 1;
         let is_shown = |at| Some(at) != columns.id && at != columns.address && at != columns.amount;
         let width = row.width().min(MAX_COLUMNS);
@@ -38,7 +38,7 @@ impl Overview {
         }
     }
 
-    pub fn lines(&self, head: &Head<'_>, columns: &Columns) -> Vec<String> {
+    pub(super) fn lines(&self, head: &Head<'_>, columns: &Columns) -> Vec<String> {
         let titles = head.titles().map(|row| format!("Title: {}", quoted(&row.joined(" "))));
         let used =
             Vec::from_iter(columns.used().map(|(role, at)| format!("{role} from {}", label(head, at))));

@@ -6,8 +6,8 @@ use igra_config::text;
 use igra_group::{Network, Sompi};
 
 use super::{
-    Amount, Columns, DecimalMark, Line, Options, address, amount, column_names, encoding, head::Head, ids, quoted,
-    table::Row, units,
+    Amount, Columns, DecimalMark, Line, Options, address, amount, column_names, encoding, head::Head, ids,
+    quoted, table::Row, units,
 };
 use crate::Request;
 
@@ -32,7 +32,7 @@ pub(super) struct Reader<'a> {
 }
 
 impl<'a> Reader<'a> {
-    pub fn new(
+    pub(super) fn new(
         head: &'a Head<'a>,
         columns: Columns,
         source: &'a str,
@@ -71,7 +71,7 @@ impl<'a> Reader<'a> {
     }
 
     /// The names of the columns that have no effect.
-    pub fn ignored(&self) -> Vec<String> {
+    pub(super) fn ignored(&self) -> Vec<String> {
         let name = |at: usize| match self.head.name(at) {
             "" => format!("number {}", at + 1),
             name => name.to_owned(),
@@ -79,7 +79,7 @@ impl<'a> Reader<'a> {
         self.columns.unused().filter(|at| self.currencies.binary_search(at).is_err()).map(name).collect()
     }
 
-    pub fn request(&mut self, row: &Row<'_>) -> Result<Request, String> {
+    pub(super) fn request(&mut self, row: &Row<'_>) -> Result<Request, String> {
         encoding::check_row(self.head, &self.columns, row)?;
         self.check_shape(row)?;
         if row.field(self.columns.address).is_empty() {
@@ -204,7 +204,7 @@ impl<'a> Reader<'a> {
     }
 
     /// Rejects ambiguous amounts. 1.250 is 1.25 KAS only if other amounts show that the decimal mark is the point.
-    pub fn reject_ambiguous(&self, lines: &mut [Line]) {
+    pub(super) fn reject_ambiguous(&self, lines: &mut [Line]) {
         for line in lines.iter_mut().filter(|line| line.request.is_ok()) {
             let Some((mark, small)) = self.doubtful.get(&line.number) else { continue };
             if !self.marks.iter().eq([mark]) {

@@ -33,7 +33,8 @@ fn ordinary_files_give_the_payments_of_the_clean_one() {
     }
     let wide = format!("\u{feff}{}", CLEAN.replace('@', &to(3)).replace(',', "\t"));
     let wide = Vec::from_iter(wide.encode_utf16().flat_map(u16::to_le_bytes));
-    let lines = read(&wide, "desk", Network::Simnet, &Options::default(), &Choice::default()).unwrap().list.lines;
+    let lines =
+        read(&wide, "desk", Network::Simnet, &Options::default(), &Choice::default()).unwrap().list.lines;
     assert_eq!(Vec::from_iter(lines.into_iter().map(|line| line.request.unwrap())), clean);
 }
 
@@ -140,7 +141,10 @@ fn columns_that_describe_the_recipient_or_the_payment_need_no_unit() {
         ("Discord;Country;Reason", "wolf#12;Türkiye;won the quiz"),
     ] {
         let text = format!("id;address;amount;{names}\na;{};15;{fields}\n", to(3));
-        let lines = read(text.as_bytes(), "desk", Network::Simnet, &Options::default(), &Choice::default()).unwrap().list.lines;
+        let lines = read(text.as_bytes(), "desk", Network::Simnet, &Options::default(), &Choice::default())
+            .unwrap()
+            .list
+            .lines;
         assert_eq!(lines[0].request.as_ref().map(|request| request.amount.0), Ok(1_500_000_000), "{names}");
     }
 }
@@ -209,7 +213,10 @@ fn synonyms_are_read_and_do_not_change_the_payments_of_a_named_list() {
         assert_eq!(first(text), first("@,15\n"), "{text}");
     }
     let unnamed = list(b"Order ID,payee,amount\n7,@,15\n", &Options::default());
-    assert!(matches!(unnamed, Err(ListError::NoIds | ListError::UnchosenIds(_))), "with other ids it would be paid again");
+    assert!(
+        matches!(unnamed, Err(ListError::NoIds | ListError::UnchosenIds(_))),
+        "with other ids it would be paid again"
+    );
 }
 
 #[test]
@@ -279,7 +286,7 @@ fn a_file_that_is_no_list_is_refused_with_its_cause() {
     for (text, words) in [
         ("@, 2.5\n", "--name"),
         ("\n", "empty"),
-        ("PK\u{3}\u{4}", "workbook"),
+        ("PK\u{3}\u{4}\u{14}\0", "workbook"),
         ("address,sompi\n@,5\n", "\"sompi\" has another unit"),
         ("id,address,Amount ($)\na,@,5\n", "\"Amount ($)\" has another unit"),
         ("id,address,amount,note,comment\na,@,5\n", "\"comment\" has the same meaning"),

@@ -4,7 +4,6 @@ use std::{error::Error, io, path::PathBuf};
 
 /// A failed request to Vault. No text contains a token or a key.
 #[derive(Debug, thiserror::Error)]
-#[non_exhaustive]
 pub enum VaultError {
     /// A field of the settings is malformed.
     #[error("the Vault setting {field} {what}")]

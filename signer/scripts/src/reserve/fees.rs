@@ -48,19 +48,19 @@ impl Reserve {
 }
 
 impl Fees {
-    pub fn of(template: Template<'_>) -> Self {
+    pub(super) fn of(template: Template<'_>) -> Self {
         let (parameters, grams) =
             (template.reserve.parameters(), array::from_fn(|at| template.grams(at + 1)));
         Self { kind: template.kind, share: parameters.share, max_fee: parameters.max_fee, grams }
     }
 
     /// The transfer that delivers the most. It leaves out dust, which adds more to the fee than to the share.
-    pub fn best(&self, largest_first: impl Iterator<Item = Sompi>, rate: FeeRate) -> Option<Quote> {
+    pub(super) fn best(&self, largest_first: impl Iterator<Item = Sompi>, rate: FeeRate) -> Option<Quote> {
         self.quotes(largest_first).min_by_key(|quote| Reverse(quote.less(quote.fee(rate, 0))))
     }
 
     /// The possible transfers from the first UTXO, the first two UTXOs, and so on.
-    pub fn quotes(&self, amounts: impl Iterator<Item = Sompi>) -> impl Iterator<Item = Quote> {
+    pub(super) fn quotes(&self, amounts: impl Iterator<Item = Sompi>) -> impl Iterator<Item = Quote> {
         let sums = amounts.scan(Sompi::ZERO, |sum, amount| {
             *sum = sum.saturating_add(amount);
             (*sum <= ALL_MONEY).then_some(*sum)
@@ -81,17 +81,17 @@ impl Fees {
 
 impl Quote {
     /// The possible fee that is closest to the rate. Storage mass counts only while transactions compete for blocks.
-    pub fn fee(self, rate: FeeRate, storage_mass: u64) -> Sompi {
+    pub(super) fn fee(self, rate: FeeRate, storage_mass: u64) -> Sompi {
         let grams = if rate.is_busy() { self.grams.max(storage_mass) } else { self.grams };
         Sompi(grams.saturating_mul(rate.get())).clamp(self.lowest_fee(), self.highest_fee)
     }
 
-    pub fn lowest_fee(self) -> Sompi {
+    pub(super) fn lowest_fee(self) -> Sompi {
         relay_fee(self.grams)
     }
 
     /// The amount that the destination receives at most with this fee.
-    pub fn less(self, fee: Sompi) -> Sompi {
+    pub(super) fn less(self, fee: Sompi) -> Sompi {
         Sompi(self.released.0 - fee.0)
     }
 }

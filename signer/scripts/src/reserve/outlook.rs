@@ -70,14 +70,14 @@ impl Outlook {
 }
 
 impl Forecast {
-    pub fn new(reserve: &Reserve, fees: Fees, utxos: &[Coin], start: u64) -> Self {
+    pub(super) fn new(reserve: &Reserve, fees: Fees, utxos: &[Coin], start: u64) -> Self {
         let window_daa = reserve.parameters.window_daa;
         let utxos = utxos.iter().map(|utxo| (reserve.spendable_at(utxo, window_daa), utxo.amount)).collect();
         Self { fees, window_daa, start, utxos }
     }
 
     /// The DAA score of each refill, and the amount that the group gets.
-    pub fn refills(&self) -> impl Iterator<Item = (u64, Sompi)> {
+    pub(super) fn refills(&self) -> impl Iterator<Item = (u64, Sompi)> {
         let mut young = BinaryHeap::from_iter(self.utxos.iter().copied().map(Reverse));
         let (mut ripe, mut now) = (BinaryHeap::new(), self.start);
         let next = move || loop {

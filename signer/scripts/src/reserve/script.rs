@@ -7,11 +7,11 @@ use kaspa_txscript::{opcodes::codes::*, script_builder::ScriptBuilder};
 use super::{MAX_INPUTS, Parameters, Share};
 
 /// The value with which either script runs the branch of k owners.
-pub const TAKE: bool = true;
+pub(super) const TAKE: bool = true;
 
 const FITS: &str = "a script with checked parameters is within Kaspa's limits";
 
-pub fn reserve(parameters: &Parameters, cold: &Script) -> Vec<u8> {
+pub(super) fn reserve(parameters: &Parameters, cold: &Script) -> Vec<u8> {
     let mut script = Builder::default();
     script.ops([OpIf]).number(parameters.threshold.into()).multisig(&parameters.owners).ops([OpElse]);
     // Version 1 could bind an output to a covenant.
@@ -37,7 +37,7 @@ pub fn reserve(parameters: &Parameters, cold: &Script) -> Vec<u8> {
     script.0.drain()
 }
 
-pub fn cold(parameters: &Parameters) -> Vec<u8> {
+pub(super) fn cold(parameters: &Parameters) -> Vec<u8> {
     let mut script = Builder::default();
     // The dropped values give each reserve its own cold address. Otherwise a take, such as the rehearsal of a new reserve,
     // would include the locked funds of every reserve with the same owners.

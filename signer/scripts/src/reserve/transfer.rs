@@ -87,24 +87,24 @@ impl Transfer {
 }
 
 impl<'a> Template<'a> {
-    pub fn new(reserve: &'a Reserve, kind: Kind, key: &MemberKey) -> Result<Self, TransferError> {
+    pub(super) fn new(reserve: &'a Reserve, kind: Kind, key: &MemberKey) -> Result<Self, TransferError> {
         match (1..).zip(reserve.parameters.keys()).find(|(_, known)| *known == key) {
             Some((sig_ops, _)) => Ok(Self { reserve, kind, sig_ops }),
             None => Err(TransferError::UnknownKey(key.clone())),
         }
     }
 
-    pub fn refill_by_refill_key(reserve: &'a Reserve) -> Self {
+    pub(super) fn refill_by_refill_key(reserve: &'a Reserve) -> Self {
         Self { reserve, kind: Kind::Refill, sig_ops: 1 }
     }
 
     /// The template of the transfer with the highest mass.
-    pub fn refill_by_last_owner(reserve: &'a Reserve) -> Self {
+    pub(super) fn refill_by_last_owner(reserve: &'a Reserve) -> Self {
         Self { reserve, kind: Kind::Refill, sig_ops: 1 + reserve.owners.threshold().members() }
     }
 
     /// Builds the transfer. The amounts must leave no output empty.
-    pub fn transfer(self, inputs: &[Coin], amount: Sompi, fee: Sompi) -> Transfer {
+    pub(super) fn transfer(self, inputs: &[Coin], amount: Sompi, fee: Sompi) -> Transfer {
         let remainder = Sompi(total(inputs).0 - amount.0 - fee.0);
         let blank = self.blank(inputs.iter().map(|utxo| utxo.outpoint), amount, remainder);
         let spent = inputs.iter().map(|utxo| UtxoCell::new(1, utxo.amount.0));
@@ -116,7 +116,7 @@ impl<'a> Template<'a> {
     }
 
     /// The relay mass with so many inputs. It does not depend on the amounts.
-    pub fn grams(self, inputs: usize) -> u64 {
+    pub(super) fn grams(self, inputs: usize) -> u64 {
         let any = Outpoint { transaction: TransactionId::from_bytes([0; 32]), index: 0 };
         p2sh::grams(
             self.reserve.network(),

@@ -67,7 +67,7 @@ impl SigningFile {
 impl Terms<'_> {
     /// The largest UTXOs come first. Small UTXOs of different addresses are combined only if they cannot be sent
     /// otherwise.
-    pub fn plan(&self, mut inputs: Vec<Input>) -> Plan {
+    pub(crate) fn plan(&self, mut inputs: Vec<Input>) -> Plan {
         inputs.sort_by_key(|input| Reverse(input.amount));
         let mut plan = Plan { postponed: inputs.len().saturating_sub(MAX_INPUTS), ..Plan::default() };
         let mut small: BTreeMap<Vec<u8>, Vec<Input>> = BTreeMap::new();
@@ -86,7 +86,7 @@ impl Terms<'_> {
     }
 
     /// Sends exactly this amount from the largest UTXOs, if they suffice. The last transaction always has a remainder.
-    pub fn plan_part(&self, mut inputs: Vec<Input>, amount: Sompi) -> Option<Plan> {
+    pub(crate) fn plan_part(&self, mut inputs: Vec<Input>, amount: Sompi) -> Option<Plan> {
         inputs.sort_by_key(|input| Reverse(input.amount));
         let after_fee = |draft: &Spend| draft.total().0.saturating_sub(self.fee(draft.grams(self.wallet)).0);
         let (mut plan, mut missing, least) = (Plan::default(), amount.0, SMALLEST_PART.0);

@@ -18,7 +18,7 @@ use crate::api::{
 const LONGEST_REASON: usize = 500;
 
 /// Halts this signer. The response omits the group's state, because the caller may lack the role `read`.
-pub async fn halt(order: Authorized) -> Result<Json<HaltAnswer>, ApiError> {
+pub(crate) async fn halt(order: Authorized) -> Result<Json<HaltAnswer>, ApiError> {
     let (api, reason) = (&order.api, reason_of(&order)?);
     match api.handle.admin_command(Input::Halt { reason }).await? {
         // A repeated halt is not an error.
@@ -35,28 +35,40 @@ pub async fn halt(order: Authorized) -> Result<Json<HaltAnswer>, ApiError> {
 }
 
 /// Cancels a payment request. It ends as expired, cancelled or void, or as paid if the cancel comes too late.
-pub async fn cancel(Path(key): Path<String>, order: Authorized) -> Result<Json<EventAnswer>, ApiError> {
+pub(crate) async fn cancel(
+    Path(key): Path<String>,
+    order: Authorized,
+) -> Result<Json<EventAnswer>, ApiError> {
     let (event, by) = parse_request_command(&order, &key).await?;
     tracing::warn!(%event, by, "an administrator cancels a request");
     cancel_or_forbid(&order.api, event, Input::Cancel { event, by }).await
 }
 
 /// Cancels a request that may be unknown here. It is a separate command, so that `cancel` can reject a mistyped key.
-pub async fn forbid(Path(key): Path<String>, order: Authorized) -> Result<Json<EventAnswer>, ApiError> {
+pub(crate) async fn forbid(
+    Path(key): Path<String>,
+    order: Authorized,
+) -> Result<Json<EventAnswer>, ApiError> {
     let (event, by) = (event_key(&key, "key")?, reason_of(&order)?);
     tracing::warn!(%event, by, "an administrator cancels a request that may be unknown here");
     cancel_or_forbid(&order.api, event, Input::Forbid { event, by }).await
 }
 
 /// The administrator declares that the missing UTXOs of the request's transactions will never reappear.
-pub async fn coins_lost(Path(key): Path<String>, order: Authorized) -> Result<Json<EventAnswer>, ApiError> {
+pub(crate) async fn coins_lost(
+    Path(key): Path<String>,
+    order: Authorized,
+) -> Result<Json<EventAnswer>, ApiError> {
     let (event, reason) = parse_request_command(&order, &key).await?;
     tracing::warn!(%event, reason, "an administrator declares the missing UTXOs of a request lost");
     run_for_request(&order.api, event, Input::CoinsLost { event, reason }).await
 }
 
 /// The administrator declares that a request was paid in a part of the chain that the Kaspa node did not show.
-pub async fn event_paid(Path(key): Path<String>, order: Authorized) -> Result<Json<EventAnswer>, ApiError> {
+pub(crate) async fn event_paid(
+    Path(key): Path<String>,
+    order: Authorized,
+) -> Result<Json<EventAnswer>, ApiError> {
     let (event, reason) = (event_key(&key, "key")?, reason_of(&order)?);
     tracing::warn!(%event, reason, "an administrator declares that a request with an unknown outcome was paid");
     let answer = run_for_request(&order.api, event, Input::EventPaid { event, reason }).await;
@@ -66,7 +78,9 @@ pub async fn event_paid(Path(key): Path<String>, order: Authorized) -> Result<Js
 
 /// Clears a halt. The command quotes the halt's text as the administrator read it, so that it does not clear a reason
 /// that was added later.
-pub async fn clear_halt(Authorized { api, caller, body }: Authorized) -> Result<Json<GroupAnswer>, ApiError> {
+pub(crate) async fn clear_halt(
+    Authorized { api, caller, body }: Authorized,
+) -> Result<Json<GroupAnswer>, ApiError> {
     let ClearHalt { reason, halt: read, .. } = serde_json::from_slice(&body).map_err(|_| {
         reason_missing(
             "the body must be {\"reason\": \"…\", \"halt\": \"the halt's text\"}, with no other fields",
@@ -77,17 +91,17 @@ pub async fn clear_halt(Authorized { api, caller, body }: Authorized) -> Result<
 }
 
 /// Ends the quarantine. The administrator declares that the signing records are complete.
-pub async fn release_quarantine(order: Authorized) -> Result<Json<GroupAnswer>, ApiError> {
+pub(crate) async fn release_quarantine(order: Authorized) -> Result<Json<GroupAnswer>, ApiError> {
     run_command(&order.api, Input::ReleaseQuarantine { reason: reason_of(&order)? }).await
 }
 
 /// The administrator declares that the original of this signer's database will never run again.
-pub async fn rejoin(order: Authorized) -> Result<Json<GroupAnswer>, ApiError> {
+pub(crate) async fn rejoin(order: Authorized) -> Result<Json<GroupAnswer>, ApiError> {
     run_command(&order.api, Input::Rejoin { reason: reason_of(&order)? }).await
 }
 
 /// The administrator declares that the database has every cancel, veto, freeze and timelock that must still apply.
-pub async fn confirm_records(order: Authorized) -> Result<Json<GroupAnswer>, ApiError> {
+pub(crate) async fn confirm_records(order: Authorized) -> Result<Json<GroupAnswer>, ApiError> {
     let too_early = "this signer has not read the chain yet: wait until its Kaspa node is synced, and retry";
     let confirmed =
         order.api.handle.admin_command(Input::ConfirmRecords { reason: reason_of(&order)? }).await?;
@@ -96,7 +110,7 @@ pub async fn confirm_records(order: Authorized) -> Result<Json<GroupAnswer>, Api
 }
 
 /// The administrator declares that the predecessor pays nothing more, and that this signer knows its payments.
-pub async fn release_predecessor(order: Authorized) -> Result<Json<GroupAnswer>, ApiError> {
+pub(crate) async fn release_predecessor(order: Authorized) -> Result<Json<GroupAnswer>, ApiError> {
     run_command(&order.api, Input::ReleasePredecessor { reason: reason_of(&order)? }).await
 }
 

@@ -18,7 +18,7 @@ use crate::{
     audit::{Found, Line, Search, in_words},
 };
 
-pub async fn list(
+pub(crate) async fn list(
     State(api): State<Api>,
     query: Result<Query<AuditQuery>, QueryRejection>,
 ) -> Result<Json<AuditPage>, ApiError> {

@@ -8,7 +8,7 @@ use axum::{
 use super::Shared;
 use crate::api::{Api, server::auth::Caller};
 
-pub struct Authorized {
+pub(crate) struct Authorized {
     pub api: Api,
     /// The name of the caller's token. `None` if no token is needed.
     pub caller: Option<String>,

@@ -15,7 +15,9 @@ use crate::api::error::ApiError;
 pub(super) const MAX_BODY_BYTES: usize = 2 * 1024 * 1024;
 
 /// The administrator confirms that the owners have signed no later policy than this one.
-pub async fn confirm(Authorized { api, caller, body }: Authorized) -> Result<Json<GroupAnswer>, ApiError> {
+pub(crate) async fn confirm(
+    Authorized { api, caller, body }: Authorized,
+) -> Result<Json<GroupAnswer>, ApiError> {
     let PolicyConfirmation { hash, end_delay, reason, previous, .. } =
         read(&body, "{\"hash\": \"…\", \"reason\": \"…\"}")?;
     let reason = with_caller(caller.as_deref(), &reason)?;

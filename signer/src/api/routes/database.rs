@@ -5,7 +5,7 @@ use igra_api::{Compaction, ErrorCode, StoreCopy};
 
 use crate::api::{Api, error::ApiError};
 
-pub async fn back_up(State(api): State<Api>, body: Bytes) -> Result<Json<StoreCopy>, ApiError> {
+pub(crate) async fn back_up(State(api): State<Api>, body: Bytes) -> Result<Json<StoreCopy>, ApiError> {
     let StoreCopy { folder, .. } = serde_json::from_slice(&body)
         .ok()
         .filter(|order: &StoreCopy| order.folder.is_absolute())
@@ -19,7 +19,7 @@ pub async fn back_up(State(api): State<Api>, body: Bytes) -> Result<Json<StoreCo
     }
 }
 
-pub async fn compact(State(api): State<Api>) -> Result<Json<Compaction>, ApiError> {
+pub(crate) async fn compact(State(api): State<Api>) -> Result<Json<Compaction>, ApiError> {
     api.handle.at_read_priority().compact().await?;
     Ok(Json(Compaction::new(true)))
 }

@@ -15,7 +15,7 @@ use crate::{
 
 const CURSOR: &str = "d1";
 
-pub async fn list(
+pub(crate) async fn list(
     State(api): State<Api>,
     query: Result<Query<DepositsQuery>, QueryRejection>,
 ) -> Result<Json<AccountDeposits>, ApiError> {

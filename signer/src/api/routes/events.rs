@@ -26,12 +26,15 @@ const UNKNOWN_STOPS: &str = "This id is void, so it can never be paid. This memb
                              has stopped the request, so do not request the payment again before you know.";
 
 /// Submits a payment request. Sending the same one again is harmless, and returns its state.
-pub async fn submit(Authorized { api, caller, body }: Authorized) -> Result<Response, ApiError> {
+pub(crate) async fn submit(Authorized { api, caller, body }: Authorized) -> Result<Response, ApiError> {
     let (status, receipt) = api.submit(Submission::parse(&body), caller.as_deref()).await?;
     Ok((status, Json(receipt)).into_response())
 }
 
-pub async fn event(State(api): State<Api>, Path(key): Path<String>) -> Result<Json<EventAnswer>, ApiError> {
+pub(crate) async fn event(
+    State(api): State<Api>,
+    Path(key): Path<String>,
+) -> Result<Json<EventAnswer>, ApiError> {
     let event = event_key(&key, "key")?;
     match explained(&api, event).await {
         Err(error) if error == ApiError::unknown_event() => Err(with_rejection(&api, event, error).await),
@@ -67,7 +70,7 @@ pub(crate) async fn explained(api: &Api, event: EventKey) -> Result<Json<EventAn
     Ok(Json(answer.explained(explanation)))
 }
 
-pub async fn request(
+pub(crate) async fn request(
     State(api): State<Api>,
     query: Result<Query<RequestQuery>, QueryRejection>,
 ) -> Result<Json<EventAnswer>, ApiError> {
@@ -114,7 +117,7 @@ async fn without_outputs(api: &Api, sessions: Vec<SessionView>) -> Vec<EventAnsw
 }
 
 /// Lists payment requests in the order of their event keys.
-pub async fn list(
+pub(crate) async fn list(
     State(api): State<Api>,
     query: Result<Query<EventQuery>, QueryRejection>,
 ) -> Result<Json<EventPage>, ApiError> {

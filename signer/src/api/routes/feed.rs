@@ -24,7 +24,7 @@ pub(super) const DEFAULT_PAGE: usize = 100;
 /// The longest long poll, in seconds. It must stay below `REQUEST_TIMEOUT`, and the example clients use this value.
 pub(super) const LONGEST_WAIT: u64 = 8;
 
-pub async fn list(
+pub(crate) async fn list(
     State(api): State<Api>,
     query: Result<Query<FeedQuery>, QueryRejection>,
 ) -> Result<Json<FeedPage>, ApiError> {

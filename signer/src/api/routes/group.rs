@@ -9,7 +9,7 @@ use crate::{
     handle::ApiHandle,
 };
 
-pub async fn group(State(api): State<Api>) -> Result<Json<GroupAnswer>, ApiError> {
+pub(crate) async fn group(State(api): State<Api>) -> Result<Json<GroupAnswer>, ApiError> {
     answer(&api.handle, &api.identity).await
 }
 
@@ -19,10 +19,10 @@ pub(super) async fn answer(handle: &ApiHandle, identity: &Identity) -> Result<Js
     Ok(Json(answer))
 }
 
-pub async fn identity(State(api): State<Api>) -> Json<Identity> {
+pub(crate) async fn identity(State(api): State<Api>) -> Json<Identity> {
     Json((*api.identity).clone())
 }
 
-pub async fn capacity(State(api): State<Api>) -> Json<Capacity> {
+pub(crate) async fn capacity(State(api): State<Api>) -> Json<Capacity> {
     Json(api.handle.capacity())
 }

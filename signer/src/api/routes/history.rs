@@ -27,7 +27,7 @@ use crate::api::{
 const USUAL_PAGE: usize = 100;
 
 /// Allows this member to move the group's funds to the address that the policy names as successor.
-pub async fn confirm_successor(
+pub(crate) async fn confirm_successor(
     Authorized { api, caller, body }: Authorized,
 ) -> Result<Json<GroupAnswer>, ApiError> {
     let SuccessorConfirmation { address, reason, .. } =
@@ -40,7 +40,7 @@ pub async fn confirm_successor(
 }
 
 /// Lists the group's finished, cancelled, expired and denied requests, in the order of their event keys.
-pub async fn history(
+pub(crate) async fn history(
     State(api): State<Api>,
     query: Result<Query<HistoryQuery>, QueryRejection>,
 ) -> Result<Json<HistoryPage>, ApiError> {
@@ -71,7 +71,7 @@ pub async fn history(
 }
 
 /// Imports a page of the payment history of the group's predecessor, or of this group.
-pub async fn import_history(
+pub(crate) async fn import_history(
     Authorized { api, caller, body }: Authorized,
 ) -> Result<Json<GroupAnswer>, ApiError> {
     let shape =
@@ -104,7 +104,7 @@ pub async fn import_history(
 }
 
 /// The administrator declares that the imported pages were the whole payment history.
-pub async fn declare_complete(
+pub(crate) async fn declare_complete(
     Authorized { api, caller, body }: Authorized,
 ) -> Result<Json<GroupAnswer>, ApiError> {
     let HistoryComplete { group, through, reason, .. } =

@@ -5,6 +5,6 @@ use igra_api::PolicyAnswer;
 
 use crate::api::Api;
 
-pub async fn show(State(api): State<Api>) -> Json<PolicyAnswer> {
+pub(crate) async fn show(State(api): State<Api>) -> Json<PolicyAnswer> {
     Json(PolicyAnswer::new((api.verifier)().policy().to_yaml()))
 }

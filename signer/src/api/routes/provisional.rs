@@ -22,7 +22,7 @@ use crate::{
 
 const CURSOR: &str = "p1";
 
-pub async fn list(
+pub(crate) async fn list(
     State(api): State<Api>,
     query: Result<Query<ProvisionalQuery>, QueryRejection>,
 ) -> Result<Json<ProvisionalPage>, ApiError> {

@@ -65,7 +65,7 @@ enum Outcome {
     Error(Value),
 }
 
-pub async fn serve(
+pub(crate) async fn serve(
     State(api): State<Api>,
     Extension(auth::Caller(name)): Extension<auth::Caller>,
     headers: HeaderMap,

@@ -16,7 +16,7 @@ use crate::{
 /// A clock that is corrected may go back a little, so a deadline has passed for good only this much later.
 const CLOCK_MARGIN_SECONDS: u64 = 60;
 
-pub async fn show(State(api): State<Api>, body: Bytes) -> Result<Json<EventAnswer>, ApiError> {
+pub(crate) async fn show(State(api): State<Api>, body: Bytes) -> Result<Json<EventAnswer>, ApiError> {
     let request = RequestJson::parse(&body)?.request()?;
     if (api.verifier)().needs_token(&request.source) {
         let message = format!("the source {:?} lacks api.withoutToken: true", request.source);

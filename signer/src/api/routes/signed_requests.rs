@@ -8,7 +8,7 @@ use igra_events::{RequestJson, Submission};
 use super::events::explained;
 use crate::api::{Api, error::ApiError};
 
-pub async fn submit(State(api): State<Api>, body: Bytes) -> Result<Json<EventAnswer>, ApiError> {
+pub(crate) async fn submit(State(api): State<Api>, body: Bytes) -> Result<Json<EventAnswer>, ApiError> {
     let json = RequestJson::parse(&body)?;
     let request = json.request()?;
     if !(api.verifier)().needs_no_token(&request.source) {

@@ -12,7 +12,9 @@ use super::{
 use crate::api::error::ApiError;
 
 /// Declares the ids unpaid. Repeating the command is not an error.
-pub async fn declare(Authorized { api, caller, body }: Authorized) -> Result<Json<GroupAnswer>, ApiError> {
+pub(crate) async fn declare(
+    Authorized { api, caller, body }: Authorized,
+) -> Result<Json<GroupAnswer>, ApiError> {
     let UnpaidIds { reason, source, ids, .. } = serde_json::from_slice(&body)
         .map_err(|error| ApiError::malformed(error.to_string()).with("field", "body"))?;
     let reason = with_caller(caller.as_deref(), &reason)?;

@@ -9,16 +9,19 @@ use crate::{
     ledger::Ledger,
 };
 
-pub async fn summary(State(api): State<Api>) -> Result<Json<WalletAnswer>, ApiError> {
+pub(crate) async fn summary(State(api): State<Api>) -> Result<Json<WalletAnswer>, ApiError> {
     Ok(Json(WalletAnswer::new(api.handle.utxos().await?)))
 }
 
-pub async fn activity(State(api): State<Api>) -> Result<Json<WalletActivity>, ApiError> {
+pub(crate) async fn activity(State(api): State<Api>) -> Result<Json<WalletActivity>, ApiError> {
     let ledger = api.handle.ledger().ok_or(NoAnswer::Stopping)?;
     read_ledger(&ledger, Ledger::activity).await.map(Json)
 }
 
-pub async fn consolidations(State(api): State<Api>, body: Bytes) -> Result<Json<Consolidations>, ApiError> {
+pub(crate) async fn consolidations(
+    State(api): State<Api>,
+    body: Bytes,
+) -> Result<Json<Consolidations>, ApiError> {
     let most = ConsolidationQuery::MOST_TRANSACTIONS;
     let query = serde_json::from_slice::<ConsolidationQuery>(&body).ok();
     let query = query.filter(|query| query.transactions.len() <= most).ok_or_else(|| {

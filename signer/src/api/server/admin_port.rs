@@ -16,7 +16,7 @@ use crate::{
     metrics::Metrics,
 };
 
-pub fn routes(health: Health, metrics: Metrics) -> Router {
+pub(crate) fn routes(health: Health, metrics: Metrics) -> Router {
     Router::new()
         .route("/health", get(all))
         .route("/health/live", get(live))

@@ -73,10 +73,10 @@ impl Tokens {
 
 /// The name of an admitted caller's token. `None` if no token is needed.
 #[derive(Clone)]
-pub struct Caller(pub Option<String>);
+pub(crate) struct Caller(pub Option<String>);
 
 /// Checks that a request comes from one of these callers.
-pub fn admit(access: &Access, headers: &HeaderMap, callers: Callers) -> Result<Caller, AuthError> {
+pub(crate) fn admit(access: &Access, headers: &HeaderMap, callers: Callers) -> Result<Caller, AuthError> {
     match (callers, access) {
         (Callers::Everybody, _) => Ok(None),
         (Callers::With(role), _) => admit_token(access, bearer(headers), role),
@@ -90,7 +90,7 @@ pub fn admit(access: &Access, headers: &HeaderMap, callers: Callers) -> Result<C
 ///
 /// A browser adds a password to every later request to this address, even if another website causes the request (CSRF).
 /// So a password counts only for this page, which accepts no admin commands.
-pub fn admit_to_page(access: &Access, headers: &HeaderMap) -> Result<(), AuthError> {
+pub(crate) fn admit_to_page(access: &Access, headers: &HeaderMap) -> Result<(), AuthError> {
     let password = password(headers);
     let token = password.as_ref().map(|password| password.as_slice());
     admit_token(access, token.or(bearer(headers)), Role::Read).map(drop)
@@ -132,7 +132,7 @@ fn password(headers: &HeaderMap) -> Option<Zeroizing<Vec<u8>>> {
 }
 
 /// Why a caller is refused.
-pub enum AuthError {
+pub(crate) enum AuthError {
     /// The token is missing or unknown. The response does not say which.
     Unknown,
     Role(Role),

@@ -31,7 +31,7 @@ const REQUEST_ID: HeaderName = HeaderName::from_static("x-request-id");
 const MAX_ID_BYTES: usize = 64;
 
 /// The outermost layer. Bodies, queries and headers are never logged.
-pub async fn frame(request: Request, next: Next) -> Response {
+pub(crate) async fn frame(request: Request, next: Next) -> Response {
     let id = given_id(request.headers()).unwrap_or_else(new_id);
     // Every log line about a request has its id, at every level.
     let (method, path) = (request.method(), request.uri().path());
@@ -47,7 +47,11 @@ pub async fn frame(request: Request, next: Next) -> Response {
 }
 
 /// Counts responses with a 5xx status.
-pub async fn count_failure(State(metrics): State<Arc<Metrics>>, request: Request, next: Next) -> Response {
+pub(crate) async fn count_failure(
+    State(metrics): State<Arc<Metrics>>,
+    request: Request,
+    next: Next,
+) -> Response {
     let response = next.run(request).await;
     if response.status().is_server_error() {
         metrics.error(ErrorKind::Api);
@@ -57,10 +61,14 @@ pub async fn count_failure(State(metrics): State<Arc<Metrics>>, request: Request
 
 /// Refuses a request that is meant for another member. This comes before the rate limit, because a client behind a load
 /// balancer repeats its request until it reaches the right member.
-pub async fn refuse_misdirected(State(me): State<Arc<Identity>>, request: Request, next: Next) -> Response {
+pub(crate) async fn refuse_misdirected(
+    State(me): State<Arc<Identity>>,
+    request: Request,
+    next: Next,
+) -> Response {
     let Some(wanted) = request.headers().get(MEMBER_HEADER).cloned() else { return next.run(request).await };
     if wanted == me.member {
-        // Without the header, a response may be from a signer of version 0.1, which serves every request.
+        // Without the header, a client cannot tell which member has responded.
         return ([(MEMBER_HEADER, wanted)], next.run(request).await).into_response();
     }
     let message = format!("the request has reached {}, but is meant for another member", me.member);

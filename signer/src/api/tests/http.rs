@@ -9,7 +9,7 @@ use tokio::{
     net::TcpStream,
 };
 
-pub struct Answer {
+pub(crate) struct Answer {
     pub status: StatusCode,
     /// Names in lower case.
     pub headers: BTreeMap<String, String>,
@@ -17,13 +17,13 @@ pub struct Answer {
 }
 
 impl Answer {
-    pub fn json(&self) -> Value {
+    pub(crate) fn json(&self) -> Value {
         serde_json::from_str(&self.text).unwrap_or_else(|error| panic!("{error}: {}", self.text))
     }
 }
 
 /// Sends a request with these headers and reads the answer to its end.
-pub async fn send(
+pub(crate) async fn send(
     address: SocketAddr,
     method: Method,
     path: &str,

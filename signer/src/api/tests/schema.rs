@@ -8,7 +8,7 @@ use super::http::Answer;
 use crate::api::document;
 
 /// Fails unless `openapi.json` describes the response. The admin port is not described there.
-pub fn check(method: &Method, path: &str, answer: &Answer) {
+pub(super) fn check(method: &Method, path: &str, answer: &Answer) {
     if path.starts_with("/health") || path == "/metrics" {
         return;
     }

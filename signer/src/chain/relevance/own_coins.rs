@@ -20,17 +20,17 @@ impl OwnCoins {
         Self { listed: Default::default(), paid: Expiring::after(LISTED_WITHIN) }
     }
 
-    pub fn contains(&self, coin: &Outpoint) -> bool {
+    pub(crate) fn contains(&self, coin: &Outpoint) -> bool {
         self.paid.contains(coin) || self.listed.iter().any(|listed| listed.binary_search(coin).is_ok())
     }
 
     /// `coins` are in canonical order.
-    pub fn note_wallet(&mut self, coins: &[Coin]) {
+    pub(crate) fn note_wallet(&mut self, coins: &[Coin]) {
         self.listed.swap(0, 1);
         self.listed[0] = coins.iter().map(|coin| coin.outpoint).collect();
     }
 
-    pub fn note_blocks(&mut self, blocks: &[AcceptedBlock], daa_score: u64) {
+    pub(crate) fn note_blocks(&mut self, blocks: &[AcceptedBlock], daa_score: u64) {
         let paid = blocks.iter().flat_map(|block| &block.transactions).flat_map(|told| {
             told.pays.iter().map(move |&(index, _)| (Outpoint { transaction: told.id, index }, daa_score))
         });

@@ -17,7 +17,7 @@ use crate::{
 };
 
 #[derive(Debug, Args)]
-pub struct Backup {
+pub(crate) struct Backup {
     #[command(flatten)]
     place: DatabaseFlags,
     /// A directory that does not exist yet, at a path that the signer can access
@@ -26,7 +26,7 @@ pub struct Backup {
 }
 
 impl Backup {
-    pub fn run(self) -> anyhow::Result<()> {
+    pub(crate) fn run(self) -> anyhow::Result<()> {
         let member = self.place.member()?;
         let folder = absolute(&self.folder)?;
         if !by_signer(&member, routes::COPY_STORE, &StoreCopy::new(folder.clone()))? {
@@ -38,7 +38,7 @@ impl Backup {
     }
 }
 
-pub fn compact(place: &DatabaseFlags) -> anyhow::Result<()> {
+pub(super) fn compact(place: &DatabaseFlags) -> anyhow::Result<()> {
     let member = place.member()?;
     if by_signer(&member, routes::COMPACT_STORE, &())? {
         println!("the signer is compacting its database, and logs a message when it is done");

@@ -13,7 +13,7 @@ use crate::{
 };
 
 #[derive(Debug, Args)]
-pub struct DatabaseFlags {
+pub(crate) struct DatabaseFlags {
     /// The config.yaml of the local signer, which need not be running
     #[arg(long, value_name = "FILE", default_value = CONFIG_FILE)]
     config: PathBuf,
@@ -23,7 +23,7 @@ pub struct DatabaseFlags {
 }
 
 /// A member, with its configuration and the directory of its database.
-pub struct InspectedMember {
+pub(crate) struct InspectedMember {
     pub config: Config,
     pub group: Group,
     pub me: MemberIndex,
@@ -33,7 +33,7 @@ pub struct InspectedMember {
 }
 
 impl DatabaseFlags {
-    pub fn member(&self) -> anyhow::Result<InspectedMember> {
+    pub(crate) fn member(&self) -> anyhow::Result<InspectedMember> {
         let config = Config::load(&self.config)?;
         let group = config.group()?;
         let me = group
@@ -46,11 +46,11 @@ impl DatabaseFlags {
 
 impl InspectedMember {
     /// The path of the signer's Unix socket. None if the command reads a copy of the database.
-    pub fn signer(&self) -> Option<PathBuf> {
+    pub(crate) fn signer(&self) -> Option<PathBuf> {
         (!self.is_copy).then(|| socket::path(&self.config.data_dir))
     }
 
-    pub fn store(&self) -> anyhow::Result<StoreReader> {
+    pub(crate) fn store(&self) -> anyhow::Result<StoreReader> {
         let store = Store::open_read_only(&self.folder)?;
         let found = store.identity();
         anyhow::ensure!(

@@ -27,7 +27,7 @@ use crate::{
 const MAX_OTHERS: usize = 10_000;
 
 #[derive(Debug, Args)]
-pub struct Export {
+pub(crate) struct Export {
     #[command(flatten)]
     place: DatabaseFlags,
     #[command(flatten)]
@@ -37,7 +37,7 @@ pub struct Export {
 /// The exported file. It has no secrets, but it shows whom the group may pay and who approves requests.
 #[derive(Debug, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Exported {
+pub(super) struct Exported {
     /// The version of the program that wrote it.
     pub written_by: String,
     /// In UTC seconds since 1970.
@@ -61,7 +61,7 @@ pub struct Exported {
 }
 
 impl Export {
-    pub fn run(self) -> anyhow::Result<()> {
+    pub(crate) fn run(self) -> anyhow::Result<()> {
         let member = self.place.member()?;
         let views = Views::of(&member)?;
         let event = self.which.find(&member, &views)?;
@@ -112,12 +112,12 @@ fn others(journal: &dyn Journal, event: &[u8]) -> Vec<StoredRow> {
 
 impl Exported {
     /// A number in the response to `GET /v1/group`.
-    pub fn number(&self, field: &str) -> Option<u64> {
+    pub(super) fn number(&self, field: &str) -> Option<u64> {
         self.group.as_ref()?[field].as_u64()
     }
 
     /// An amount in the response to `GET /v1/group`.
-    pub fn sompi(&self, field: &str) -> Option<Sompi> {
+    pub(super) fn sompi(&self, field: &str) -> Option<Sompi> {
         self.group.as_ref()?[field].as_str()?.parse().ok().map(Sompi)
     }
 }

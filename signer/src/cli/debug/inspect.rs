@@ -23,7 +23,7 @@ use crate::{
 
 /// Which event is meant.
 #[derive(Debug, Args)]
-pub struct RequestSelector {
+pub(super) struct RequestSelector {
     /// The request's event key, or a prefix of it
     #[arg(value_name = "EVENT", required_unless_present = "id", conflicts_with_all = ["id", "source"])]
     event: Option<String>,
@@ -36,7 +36,7 @@ pub struct RequestSelector {
 }
 
 #[derive(Debug, Args)]
-pub struct Inspect {
+pub(crate) struct Inspect {
     #[command(flatten)]
     place: DatabaseFlags,
     #[command(flatten)]
@@ -47,7 +47,7 @@ pub struct Inspect {
 
 impl RequestSelector {
     /// Returns the request in the form of the API. The error says what to check if the member does not know it.
-    pub fn find(&self, member: &InspectedMember, views: &Views) -> anyhow::Result<EventAnswer> {
+    pub(super) fn find(&self, member: &InspectedMember, views: &Views) -> anyhow::Result<EventAnswer> {
         let key = match (&self.event, &self.source, &self.id) {
             (Some(event), _, _) => views.find(event)?,
             (None, Some(source), Some(id)) => event_key(member.group.network(), source, id),
@@ -64,7 +64,7 @@ impl RequestSelector {
 }
 
 impl Inspect {
-    pub fn run(self) -> anyhow::Result<()> {
+    pub(crate) fn run(self) -> anyhow::Result<()> {
         let member = self.place.member()?;
         let views = Views::of(&member)?;
         let event = self.which.find(&member, &views)?;
@@ -107,7 +107,7 @@ fn facts(event: &EventAnswer) -> String {
 }
 
 /// A table with one row for each signing record.
-pub fn signing_records_table(promises: &[PromiseView]) -> Table {
+pub(crate) fn signing_records_table(promises: &[PromiseView]) -> Table {
     let mut table = Table::new(["NUMBER", "TIME", "KIND", "AMOUNT", "SIGNED", "OUTCOME", "TRANSACTION"]);
     for promise in promises {
         table.row([

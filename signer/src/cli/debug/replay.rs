@@ -19,7 +19,7 @@ use crate::{app::offline::policy_of, cli::Output, events::Verifier};
 const MAX_COINS: u64 = 64;
 
 #[derive(Debug, Args)]
-pub struct Replay {
+pub(crate) struct Replay {
     /// The output of `export-request`, or - for standard input
     #[arg(value_name = "FILE")]
     file: PathBuf,
@@ -34,7 +34,7 @@ pub struct Replay {
 }
 
 impl Replay {
-    pub fn run(self) -> anyhow::Result<()> {
+    pub(crate) fn run(self) -> anyhow::Result<()> {
         let exported = serde_json::from_slice(&self.read()?)
             .context("this is not the output of `igra-signer debug export-request`")?;
         let log = fmt().with_max_level(tracing::Level::DEBUG).with_writer(stdout).with_target(false);

@@ -21,7 +21,7 @@ const IN_CHAIN: [&str; 2] = ["accepted", "settled"];
 const ENDED: [&str; 4] = ["denied", "expired", "paid", "void"];
 
 #[derive(Debug, Args)]
-pub struct Sessions {
+pub(crate) struct Sessions {
     #[command(flatten)]
     place: DatabaseFlags,
     /// Only payments in this state [default: all unfinished payments without an accepted transaction]
@@ -45,7 +45,7 @@ struct RequestList {
 }
 
 impl Sessions {
-    pub fn run(self) -> anyhow::Result<()> {
+    pub(crate) fn run(self) -> anyhow::Result<()> {
         let RequestList { events, more } = self.list(&Views::of(&self.place.member()?)?)?;
         self.output.say(&events, table(&events))?;
         match more {

@@ -7,7 +7,7 @@ use super::{database_flags::DatabaseFlags, inspect::signing_records_table as tab
 use crate::cli::Output;
 
 #[derive(Debug, Args)]
-pub struct Signatures {
+pub(crate) struct Signatures {
     #[command(flatten)]
     place: DatabaseFlags,
     /// Only signing records for the request with this event key, or key prefix
@@ -24,7 +24,7 @@ pub struct Signatures {
 }
 
 impl Signatures {
-    pub fn run(self) -> anyhow::Result<()> {
+    pub(crate) fn run(self) -> anyhow::Result<()> {
         let member = self.place.member()?;
         let store = member.store()?;
         let found = match self.event {

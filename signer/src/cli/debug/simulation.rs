@@ -26,7 +26,7 @@ const ALONE: MemberIndex = MemberIndex(0);
 const MAX_TURNS: usize = 1_000;
 const MAX_WAITS: usize = 50;
 
-pub struct Simulation {
+pub(super) struct Simulation {
     group: Group,
     key: SigningKey,
     core: Coordinator,
@@ -40,7 +40,7 @@ pub struct Simulation {
 
 impl Simulation {
     /// Starts a group with the rules of `like` and UTXOs of these amounts. `records` may use up its spending limits.
-    pub fn begin(
+    pub(super) fn begin(
         like: &Group,
         policy: Policy,
         records: Records,
@@ -89,7 +89,7 @@ impl Simulation {
     }
 
     /// Submits the payment request, and grows the chain until its transaction is final.
-    pub fn pay(&mut self, event: VerifiedEvent) -> Intake {
+    pub(super) fn pay(&mut self, event: VerifiedEvent) -> Intake {
         let intake = self.core.intake(&event, self.now);
         self.handle(Input::Event(event));
         self.wait();
@@ -116,7 +116,7 @@ impl Simulation {
         }
     }
 
-    pub fn explain(&self, event: &EventKey) -> Option<Explanation> {
+    pub(super) fn explain(&self, event: &EventKey) -> Option<Explanation> {
         Some(Explanation::of(&self.core.session(event)?, &self.core.view(), self.now.utc))
     }
 

@@ -24,7 +24,7 @@ const WHAT_TO_DO: &str = "\
     the payment history from the other members, and pays again once the group has swept its UTXOs";
 
 #[derive(Debug, Args)]
-pub struct Verify {
+pub(crate) struct Verify {
     #[command(flatten)]
     place: DatabaseFlags,
     #[arg(long, value_enum, default_value_t)]
@@ -32,7 +32,7 @@ pub struct Verify {
 }
 
 impl Verify {
-    pub fn run(self) -> anyhow::Result<()> {
+    pub(crate) fn run(self) -> anyhow::Result<()> {
         let member = self.place.member()?;
         let store = member.store().map_err(|error| match error.downcast_ref::<StoreError>() {
             Some(StoreError::Read(_) | StoreError::Open { .. }) => error.context(WHAT_TO_DO),

@@ -18,14 +18,14 @@ const PAGE: usize = igra_api::EventQuery::LARGEST_PAGE;
 /// The shortest prefix by which an event key can be found.
 const LEAST_DIGITS: usize = 4;
 
-pub enum Views {
+pub(super) enum Views {
     Signer(PathBuf),
     Store { coordinator: Box<Coordinator>, identity: Box<Identity> },
 }
 
 impl Views {
     /// Uses the signer if it responds. Otherwise warns on stderr and uses the database.
-    pub fn of(member: &InspectedMember) -> anyhow::Result<Self> {
+    pub(super) fn of(member: &InspectedMember) -> anyhow::Result<Self> {
         if let Some(socket) = member.signer() {
             match call_now(&socket, routes::IDENTITY, &()) {
                 Ok(_) => return Ok(Self::Signer(socket)),
@@ -40,7 +40,7 @@ impl Views {
     }
 
     /// Where the data comes from, for JSON output.
-    pub fn source(&self) -> &'static str {
+    pub(super) fn source(&self) -> &'static str {
         match self {
             Self::Signer(_) => "signer",
             Self::Store { .. } => "store",
@@ -48,7 +48,7 @@ impl Views {
     }
 
     /// A payment request with its explanation. None if this member does not know it.
-    pub fn event(&self, key: &EventKey) -> anyhow::Result<Option<EventAnswer>> {
+    pub(super) fn event(&self, key: &EventKey) -> anyhow::Result<Option<EventAnswer>> {
         match self {
             Self::Signer(socket) => match call_now(socket, routes::EVENT.of(*key), &()) {
                 Ok(event) => Ok(Some(event)),
@@ -64,7 +64,7 @@ impl Views {
     }
 
     /// A page of requests in the order of their event keys. With `open`, only unfinished requests.
-    pub fn events(&self, after: Option<EventKey>, open: bool) -> anyhow::Result<Vec<EventAnswer>> {
+    pub(super) fn events(&self, after: Option<EventKey>, open: bool) -> anyhow::Result<Vec<EventAnswer>> {
         match self {
             Self::Signer(socket) => {
                 let query = if open { EventQuery::open(after) } else { EventQuery::all(after) };
@@ -81,7 +81,7 @@ impl Views {
     }
 
     /// Finds the event key that begins with these digits.
-    pub fn find(&self, digits: &str) -> anyhow::Result<EventKey> {
+    pub(super) fn find(&self, digits: &str) -> anyhow::Result<EventKey> {
         if let Ok(key) = digits.parse() {
             return Ok(key);
         }

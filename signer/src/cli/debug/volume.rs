@@ -16,7 +16,7 @@ use crate::{
 const SECONDS_PER_DAY: u64 = 86_400;
 
 #[derive(Debug, Args)]
-pub struct ShowVolume {
+pub(crate) struct ShowVolume {
     #[command(flatten)]
     place: DatabaseFlags,
     /// Show today and this many days before it, in UTC
@@ -27,7 +27,7 @@ pub struct ShowVolume {
 }
 
 impl ShowVolume {
-    pub fn run(self) -> anyhow::Result<()> {
+    pub(crate) fn run(self) -> anyhow::Result<()> {
         let ago = self.since_days.saturating_mul(SECONDS_PER_DAY);
         let since = UnixSeconds(utc_now().0.saturating_sub(ago));
         let days = payments_by_day(&self.place.member()?.store()?, since)?;

@@ -19,7 +19,7 @@ const FILE: &str = "disk-test";
 /// Enough free space for years of a small group, or for some months of a busy one.
 const ENOUGH: u64 = 5 << 30;
 
-pub fn test(candidate: &TestedMember) -> Vec<Finding> {
+pub(super) fn test(candidate: &TestedMember) -> Vec<Finding> {
     let (dir, max) = (&candidate.config.data_dir, candidate.max.unwrap_or(MAX));
     let of = dir.display().to_string();
     let mut findings = vec![match write(dir) {

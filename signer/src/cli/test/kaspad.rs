@@ -19,7 +19,7 @@ const MAX: Duration = Duration::from_millis(50);
 /// Reading the group's UTXOs may take this many times as long as one call.
 const COINS: u32 = 20;
 
-pub fn test(candidate: &TestedMember) -> anyhow::Result<Vec<Finding>> {
+pub(super) fn test(candidate: &TestedMember) -> anyhow::Result<Vec<Finding>> {
     let endpoints = &candidate.config.kaspa_node.endpoints;
     let tried = endpoints.iter().map(|url| async move { (url, try_node(url, &candidate.group).await) });
     let tried = wait_for(async { Ok(join_all(tried).await) })?;

@@ -22,7 +22,7 @@ use crate::{
 /// The default limit for a round trip. A payment takes a few round trips.
 const MAX: Duration = Duration::from_millis(300);
 
-pub fn test(candidate: &TestedMember) -> anyhow::Result<Vec<Finding>> {
+pub(super) fn test(candidate: &TestedMember) -> anyhow::Result<Vec<Finding>> {
     if let Ok(group) = call_now(&socket::path(&candidate.config.data_dir), routes::GROUP, &()) {
         eprintln!("the local signer is running, so these results come from it");
         return Ok(findings_from_signer(&group));

@@ -20,16 +20,16 @@ use crate::{
 };
 
 /// A block is as many seconds later as its DAA score says, unless its miner's clock is wrong.
-pub const TIME: u64 = 1_800_000_000;
+pub(crate) const TIME: u64 = 1_800_000_000;
 /// The depth at which the provisional feed lists a deposit.
-pub const DEPOSIT: u64 = 20;
+pub(crate) const DEPOSIT: u64 = 20;
 /// The depth at which the provisional feed lists a payment.
-pub const SETTLED: u64 = 50;
+pub(crate) const SETTLED: u64 = 50;
 /// The members' clock is not that of the blocks.
 const NOW: Now = Now { monotonic: Millis(0), utc: UnixSeconds(TIME - 1_000) };
 
 #[derive(Default)]
-pub struct FakeChain {
+pub(crate) struct FakeChain {
     pub coins: BTreeMap<Outpoint, Coin>,
     pub tip: u64,
     /// One block for each transaction, with the amount of the UTXO that the transaction spends.
@@ -42,7 +42,7 @@ pub struct FakeChain {
     made: u8,
 }
 
-pub struct Member {
+pub(crate) struct Member {
     pub ledger: Arc<Ledger>,
     pub keeps_ledger: bool,
     writer: LedgerWriter,
@@ -53,30 +53,30 @@ pub struct Member {
 }
 
 impl FakeChain {
-    pub fn grow(&mut self, blocks: u64) {
+    pub(crate) fn grow(&mut self, blocks: u64) {
         self.tip += blocks;
         self.times.push((block_at(self.tip), moment(self.tip)));
     }
 
     /// Adds a block whose miner's clock is so many seconds ahead. Returns its time.
-    pub fn grow_ahead(&mut self, seconds: u64) -> u64 {
+    pub(crate) fn grow_ahead(&mut self, seconds: u64) -> u64 {
         self.grow(1);
         self.times.last_mut().unwrap().1.time += seconds;
         TIME + self.tip + seconds
     }
 
     /// Adds a block with the highest possible DAA score, as a faulty node may show it.
-    pub fn grow_to_the_highest_score(&mut self) {
+    pub(crate) fn grow_to_the_highest_score(&mut self) {
         self.tip = u64::MAX;
         self.times.push((block_at(self.tip), BlockTime { daa_score: self.tip, time: TIME }));
     }
 
     /// Removes the last block, which has no transaction.
-    pub fn undo_empty(&mut self) {
+    pub(crate) fn undo_empty(&mut self) {
         self.undone.extend(self.times.pop().map(|(block, _)| block));
     }
 
-    pub fn deposit(&mut self, sompi: u64) -> Outpoint {
+    pub(crate) fn deposit(&mut self, sompi: u64) -> Outpoint {
         let transaction = self.transaction(None, vec![output(home(), sompi)], Vec::new());
         let coin = Outpoint { transaction: transaction.id, index: 0 };
         self.accept(transaction);
@@ -84,38 +84,38 @@ impl FakeChain {
     }
 
     /// Forwards the output with this index of a customer's transaction. Returns the id of the forward.
-    pub fn forward(&mut self, account: u32, index: u32, sompi: u64) -> TransactionId {
+    pub(crate) fn forward(&mut self, account: u32, index: u32, sompi: u64) -> TransactionId {
         let forward = self.deposit(sompi).transaction;
         self.vias.insert(forward, Some(StoredVia::Account(account, customers_coin(index))));
         forward
     }
 
     /// Adds a UTXO whose deposit is in no block that the node still has.
-    pub fn unseen_coin(&mut self, sompi: u64) -> Outpoint {
+    pub(crate) fn unseen_coin(&mut self, sompi: u64) -> Outpoint {
         let coin = self.deposit(sompi);
         self.blocks.pop();
         self.grow(group().depths().final_);
         coin
     }
 
-    pub fn pay(&mut self, coin: Outpoint, amounts: &[u64], fee: u64) {
+    pub(crate) fn pay(&mut self, coin: Outpoint, amounts: &[u64], fee: u64) {
         self.spend(coin, amounts.iter().map(|sompi| output(shop(), *sompi)).collect(), fee, true);
     }
 
-    pub fn pay_home(&mut self, coin: Outpoint, sompi: u64, fee: u64) {
+    pub(crate) fn pay_home(&mut self, coin: Outpoint, sompi: u64, fee: u64) {
         self.pay_to(coin, home(), sompi, fee);
     }
 
-    pub fn pay_to(&mut self, coin: Outpoint, recipient: Script, sompi: u64, fee: u64) {
+    pub(crate) fn pay_to(&mut self, coin: Outpoint, recipient: Script, sompi: u64, fee: u64) {
         self.spend(coin, vec![output(recipient, sompi)], fee, true);
     }
 
-    pub fn spend_by_hand(&mut self, coin: Outpoint, sompi: u64, fee: u64) {
+    pub(crate) fn spend_by_hand(&mut self, coin: Outpoint, sompi: u64, fee: u64) {
         self.spend(coin, vec![output(shop(), sompi)], fee, false);
     }
 
     /// Voids one request, spending this UTXO.
-    pub fn void(&mut self, coin: Outpoint, fee: u64) {
+    pub(crate) fn void(&mut self, coin: Outpoint, fee: u64) {
         let payload =
             payload::encode(ProposalKind::Void, &[EventKey::from_bytes([0xee; 32])], &Default::default());
         let outputs = vec![output(home(), self.coins[&coin].amount.0 - fee)];
@@ -124,7 +124,7 @@ impl FakeChain {
     }
 
     /// Consolidates a single UTXO, and returns the output.
-    pub fn consolidate(&mut self, coin: Outpoint, fee: u64) -> Outpoint {
+    pub(crate) fn consolidate(&mut self, coin: Outpoint, fee: u64) -> Outpoint {
         let payload = payload::encode(ProposalKind::Consolidate, &[], &Default::default());
         let outputs = vec![output(home(), self.coins[&coin].amount.0 - fee)];
         let transaction = self.transaction(Some(coin), outputs, payload);
@@ -134,7 +134,7 @@ impl FakeChain {
     }
 
     /// Removes all blocks after a DAA score. They may have deposits, but no payments.
-    pub fn undo_after(&mut self, daa_score: u64) -> Vec<AcceptedTransaction> {
+    pub(crate) fn undo_after(&mut self, daa_score: u64) -> Vec<AcceptedTransaction> {
         let count = self.blocks.iter().filter(|(block, _)| block.daa_score > daa_score).count();
         let undone = self.undo(count);
         while self.times.last().is_some_and(|(_, moment)| moment.daa_score > daa_score) {
@@ -144,7 +144,7 @@ impl FakeChain {
     }
 
     /// Removes the last `count` deposits in a reorganisation.
-    pub fn undo(&mut self, count: usize) -> Vec<AcceptedTransaction> {
+    pub(crate) fn undo(&mut self, count: usize) -> Vec<AcceptedTransaction> {
         let blocks = self.blocks.split_off(self.blocks.len() - count);
         self.undone.extend(blocks.iter().map(|(block, _)| block.block));
         self.times.retain(|(block, _)| !self.undone.contains(block));
@@ -154,7 +154,7 @@ impl FakeChain {
     }
 
     /// Returns the DAA score of the new block.
-    pub fn accept(&mut self, transaction: AcceptedTransaction) -> u64 {
+    pub(crate) fn accept(&mut self, transaction: AcceptedTransaction) -> u64 {
         self.grow(5);
         let spent = transaction.spends.first().and_then(|coin| self.coins.remove(coin));
         for (index, amount) in transaction.pays.iter().copied() {
@@ -211,7 +211,7 @@ impl FakeChain {
 }
 
 impl Member {
-    pub fn new() -> Self {
+    pub(crate) fn new() -> Self {
         let (folder, me) = (TempDir::new().unwrap(), MemberIndex(0));
         let store = Store::open(folder.path(), &Identity::of(&group(), me, None).unwrap()).unwrap();
         let records = Records::load(Arc::new(store.clone())).unwrap();
@@ -232,12 +232,12 @@ impl Member {
         Self { ledger, keeps_ledger: true, writer, coordinator, store, followed: 0, _folder: folder }
     }
 
-    pub fn read(&self, wanted: FeedRange) -> FeedExcerpt {
+    pub(crate) fn read(&self, wanted: FeedRange) -> FeedExcerpt {
         self.ledger.read(wanted).unwrap()
     }
 
     /// Writes these rows, a key and a value in hex on each line, and reopens the ledger.
-    pub fn open_ledger(&mut self, rows: &str) {
+    pub(crate) fn open_ledger(&mut self, rows: &str) {
         let row = |(key, value)| (hex::decode(key).unwrap(), Some(hex::decode(value).unwrap()));
         self.store
             .write_ledger(rows.lines().filter_map(|line| line.split_once(' ')).map(row).collect())
@@ -247,19 +247,19 @@ impl Member {
     }
 
     /// The number of rows in the copy of the recent blocks, and in the lists of accounts.
-    pub fn recent_rows(&self) -> usize {
+    pub(crate) fn recent_rows(&self) -> usize {
         self.store.ledger_rows(&[]).take_while(|row| row.as_ref().unwrap().0[0] < b'=').count()
     }
 
     /// Lets the first block of the chain become final, and no other.
-    pub async fn half_final(&mut self, chain: &mut FakeChain) {
+    pub(crate) async fn half_final(&mut self, chain: &mut FakeChain) {
         self.follow(chain).await;
         chain.grow(chain.blocks[0].0.daa_score + group().depths().final_ - chain.tip);
         self.follow(chain).await;
     }
 
     /// Lets all transactions become final, and the ledger be reconciled a few times.
-    pub async fn await_final(&mut self, chain: &mut FakeChain) {
+    pub(crate) async fn await_final(&mut self, chain: &mut FakeChain) {
         let (deep, often) = (group().depths().final_, [1; SAME_DIFFERENCES as usize + 1]);
         for blocks in [[1, deep].as_slice(), &often, &[deep]].concat() {
             chain.grow(blocks);
@@ -268,7 +268,7 @@ impl Member {
     }
 
     /// Reads the UTXOs, and then the chain up to a later block.
-    pub async fn follow(&mut self, chain: &FakeChain) {
+    pub(crate) async fn follow(&mut self, chain: &FakeChain) {
         let coins = chain.coins.values().cloned().collect();
         let wallet = WalletUpdate {
             virtual_daa: chain.tip,
@@ -289,7 +289,7 @@ impl Member {
     }
 
     /// Passes the new blocks only to the ledger, as if the member crashed before the core received them.
-    pub fn note(&self, chain: &FakeChain) {
+    pub(crate) fn note(&self, chain: &FakeChain) {
         let sighting = |(block, spent): &(AcceptedBlock, Sompi)| TransactionDetails {
             transaction: block.transactions[0].clone(),
             block: moment(block.daa_score),
@@ -307,7 +307,7 @@ impl Member {
     }
 
     /// Simulates a node that has pruned all blocks that the member has not read.
-    pub async fn skip(&mut self, chain: &FakeChain) {
+    pub(crate) async fn skip(&mut self, chain: &FakeChain) {
         if self.keeps_ledger {
             self.ledger.note_unread(moment(chain.tip)).unwrap();
         }
@@ -328,7 +328,7 @@ impl Member {
 }
 
 /// A UTXO at a deposit address.
-pub fn customers_coin(index: u32) -> Outpoint {
+pub(crate) fn customers_coin(index: u32) -> Outpoint {
     Outpoint { transaction: TransactionId::from_bytes([0xcc; 32]), index }
 }
 

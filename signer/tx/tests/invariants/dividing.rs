@@ -56,7 +56,8 @@ fn a_group_with_one_coin_comes_to_have_sixteen_and_no_more() {
             let due = [payment(1, KAS)];
             let from = view_of([coin.clone()]);
             let drafted = draft(&keyed.group, &from, &due, &LIMITS, &BTreeSet::new(), &[]).unwrap();
-            let proposal = divide_change(&keyed.group, &view, drafted, &LIMITS, ENOUGH, igra_tx::NARROW_CHANGE);
+            let proposal =
+                divide_change(&keyed.group, &view, drafted, &LIMITS, ENOUGH, igra_tx::NARROW_CHANGE);
             assert_eq!(check(&keyed.group, &view, &proposal, &due, &LIMITS), Ok(()));
             made_by(&keyed, &proposal).collect::<Vec<Coin>>()
         };

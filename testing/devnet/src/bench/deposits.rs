@@ -35,7 +35,6 @@ const SEEN_WITHIN: Duration = Duration::from_secs(120);
 
 /// The size of a run.
 #[derive(Clone, Debug, clap::Args)]
-#[non_exhaustive]
 pub struct DepositsPlan {
     /// The forwarder's --accounts.
     #[arg(long, default_value_t = 1_000_000, value_parser = value_parser!(u32).range(1..=100_000_000))]

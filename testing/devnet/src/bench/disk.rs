@@ -23,7 +23,6 @@ const AUDIT_FILES: &str = "audit";
 
 /// The size of a run.
 #[derive(Clone, Debug, clap::Args)]
-#[non_exhaustive]
 pub struct DiskPlan {
     /// How many deposits of each kind the group receives.
     #[arg(long, default_value_t = 10_000, value_parser = value_parser!(u32).range(1_000..=40_000))]

@@ -38,7 +38,6 @@ const STARTS: usize = 5;
 
 /// The histories, and the load that follows each of them.
 #[derive(Clone, Debug, clap::Args)]
-#[non_exhaustive]
 pub struct HistoryPlan {
     /// The numbers of final payments that the group starts from. Each has its own run.
     #[arg(long, value_delimiter = ',', default_values_t = [0, 1_000_000, 10_000_000])]

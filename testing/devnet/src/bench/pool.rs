@@ -31,7 +31,6 @@ const CONSOLIDATED_FROM: u32 = 1_000;
 
 /// The size of a run.
 #[derive(Clone, Debug, clap::Args)]
-#[non_exhaustive]
 pub struct PoolPlan {
     /// The rewards of the smaller pool. The default is a day's with 1 % of the network.
     #[arg(long, default_value_t = BLOCKS_OF_ONE_PERCENT, value_parser = value_parser!(u64).range(1_000..=10_000))]

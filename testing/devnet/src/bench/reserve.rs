@@ -29,7 +29,6 @@ const PATIENCE: Duration = Duration::from_secs(120);
 
 /// The size of a run.
 #[derive(Clone, Debug, clap::Args)]
-#[non_exhaustive]
 pub struct ReservePlan {
     /// How many UTXOs the reserve has.
     #[arg(long, default_value_t = 1_000, value_parser = value_parser!(u32).range(1..=100_000))]

@@ -142,7 +142,7 @@ impl Stops {
                 Stop::Cancel(_) => commands::cancel(fleet, &request.id, members)?,
                 Stop::Veto(key) => commands::as_guardian(
                     fleet,
-                    &["refuse", key, "--unseen", "--reason", "unknown"],
+                    &["veto", "--event", key, "--unseen", "--reason", "unknown"],
                     members,
                 )?,
                 Stop::Freeze(reason) => {

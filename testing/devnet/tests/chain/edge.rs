@@ -48,8 +48,14 @@ impl Edge {
     pub fn resume(endpoints: &[String], owners: &Owners, last: &ChainUpdate) -> Self {
         let ((sender, inputs), cursor) = (mpsc::channel(64), Some(last.cursor));
         let (beginning, metrics) = (Beginning::at(cursor), ChainMetrics::default());
-        let chain =
-            Chain::spawn((endpoints, BreakerSettings::default()), &owners.group, beginning, Some(last.cursor_daa), sender, metrics);
+        let chain = Chain::spawn(
+            (endpoints, BreakerSettings::default()),
+            &owners.group,
+            beginning,
+            Some(last.cursor_daa),
+            sender,
+            metrics,
+        );
         Self::of(chain, inputs, cursor)
     }
 

@@ -216,7 +216,7 @@ async fn a_decoy_id_does_not_stop_the_released_refuse_command() {
     let (world, key) = with_a_decoy_for_rent().await;
 
     let options = format!("--config alpha/config.yaml --access anna {}", at(&world, 0));
-    world.shell(&format!("igra refuse {key} --reason why {options}")).await;
+    world.shell(&format!("igra veto --event {key} --reason why {options}")).await;
 
     world.until("rent", 0, |view| view["denial"]["code"] == "refused_by_guardian").await;
     world.until(&key, 0, |view| view["denial"]["code"] == "awaits_approvers").await;

@@ -26,7 +26,7 @@ async fn both_clients_pay_and_miss_nothing_when_they_and_a_member_are_killed() {
             world.shell(&(settings.clone() + &commands(PAGE, section))).await;
         }
     }
-    // The first place answers 404, as a member does that is too old for the feed.
+    // The first place answers 404, as a proxy does that lacks the route.
     let start = |world: &World, at: usize| -> Child {
         world
             .command(&format!(

@@ -283,7 +283,7 @@ fn require_tokens(world: &World) {
     }
 }
 
-/// A signer that does not get the header `Igra-Member` responds like one of version 0.1.
+/// A proxy can strip the header `Igra-Member`.
 fn nginx_settings(world: &World, address: SocketAddr, hanging: SocketAddr) -> String {
     let (alpha, closed, old) = (world.fleet.signers[0].api.api(), free_port().unwrap(), free_port().unwrap());
     let signers = || world.fleet.signers.iter().map(|signer| (&signer.name, signer.api.api()));

@@ -24,6 +24,8 @@ pub struct StrictS3 {
     proxy: JoinHandle<()>,
     /// The proxy's URL. SeaweedFS itself takes bulk deletes, and uploads without a checksum.
     pub proxy_url: String,
+    /// Where the server itself serves TLS.
+    pub https: SocketAddr,
 }
 
 impl StrictS3 {
@@ -65,7 +67,7 @@ impl StrictS3 {
                 connections.spawn(forward(client, behind));
             }
         });
-        Ok(Self { _server: server, proxy, proxy_url })
+        Ok(Self { _server: server, proxy, proxy_url, https })
     }
 }
 

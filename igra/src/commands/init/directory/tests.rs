@@ -110,7 +110,6 @@ fn an_image_or_pull_secret_that_cannot_work_is_refused() {
         ("--node-image", "", "expected an image"),
         ("--node-image", "not an image", "expected an image"),
         ("--probe-image", "signer:", "expected an image"),
-        ("--probe-image", "localhost:5000/signer:0.3.0@sha256:00", "older than 0.4"),
         ("--image-pull-secret", "a,B_c", "name of a Secret"),
         ("--image-pull-secret", "a,", "name of a Secret"),
     ] {

@@ -2,12 +2,12 @@
 
 use std::collections::BTreeSet;
 
-use anyhow::{Result, bail, ensure};
-use igra_api::{ErrorCode, FeedGap, FeedPage, FeedQuery, Identity, routes};
+use anyhow::{Result, ensure};
+use igra_api::{FeedGap, FeedPage, FeedQuery, Identity, routes};
 use igra_core::UnixSeconds;
 
 use super::writer::StatementHead;
-use crate::connect::{Signer, is_refusal};
+use crate::connect::Signer;
 
 pub struct Coverage {
     pub signer: Signer,
@@ -28,12 +28,7 @@ pub struct Reach {
 impl Coverage {
     pub async fn ask(mut signer: Signer, from: u64, to: Option<u64>) -> Result<Self> {
         let Identity { member, group, address, .. } = signer.call(routes::IDENTITY, &()).await?;
-        let checked = match signer.call(routes::FEED, &query(None, None, None, 0)).await {
-            Err(error) if is_refusal(&error, ErrorCode::NotFound) => {
-                bail!("the signer's version is too old for statements")
-            }
-            page => page?.through.0,
-        };
+        let checked = signer.call(routes::FEED, &query(None, None, None, 0)).await?.through.0;
         let to = to.unwrap_or(checked.max(from + 1));
         // A signer refuses times that are far in the future, so no query goes beyond its ledger.
         let (since, through) = (from.min(checked), to.min(checked));

@@ -1,7 +1,7 @@
 //! Sends a statement to standard output, or to a file that is replaced only by a complete statement.
 
 use std::{
-    fs::{self, Permissions},
+    fs::{self},
     io::{Stdout, Write, stdout},
     os::unix::fs::PermissionsExt,
     path::{Path, PathBuf},
@@ -66,7 +66,7 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let file = folder.path().join("may.xlsx");
         fs::write(&file, "old").unwrap();
-        fs::set_permissions(&file, Permissions::from_mode(0o600)).unwrap();
+        fs::set_permissions(&file, fs::Permissions::from_mode(0o600)).unwrap();
 
         drop(written(&file, "truncated"));
         let incomplete = written(&file, "incomplete").keep(false).unwrap().unwrap();

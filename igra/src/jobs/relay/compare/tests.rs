@@ -244,20 +244,20 @@ fn a_false_report_raises_an_alert_but_neither_stops_the_relayer_nor_fills_its_st
 }
 
 #[test]
-fn a_member_that_is_too_old_for_proofs_is_believed_unless_it_is_alone_and_proofs_are_required() {
-    let (required, old) = (two_of_three(), |member: Member| Member { is_old: true, ..member });
-    let (lenient, holder) = (ReportCheck { requires_proofs: false, ..required }, || old(has([reverted(5)])));
+fn members_that_refuse_to_prove_a_message_are_not_believed() {
+    let old = |member: Member| Member { is_old: true, ..member };
 
-    assert_eq!(compared(&mut state(), lenient, &[holder(), has([]), has([])]), gone([5]));
-    assert_eq!(compared(&mut state(), required, &[holder(), old(has([])), has([])]), gone([5]));
-    assert_eq!(compared(&mut state(), required, &[holder(), has([]), has([])]), LEVEL);
+    assert_eq!(
+        compared(&mut state(), two_of_three(), &[old(has([reverted(5)])), old(has([])), has([])]),
+        LEVEL
+    );
 }
 
 #[test]
 fn reports_without_a_proof_that_find_no_room_in_the_state_stay_uncompared() {
-    let (state, group) = (&mut state(), ReportCheck { requires_proofs: false, ..two_of_three() });
+    let (state, group) = (&mut state(), two_of_three());
     let last = 2 + MAX_UNFOUND as u32;
-    let members = [Member { is_old: true, ..has((2..=last).map(reverted)) }, has([])];
+    let members = [has([reverted(2)].into_iter().chain((3..=last).map(forged))), has([])];
     state.uncompared = Some(2..2 * last);
 
     for _ in 0..2 {
@@ -286,13 +286,7 @@ fn a_finished_message_does_not_count_as_reverted_when_a_member_reports_it_again(
 }
 
 fn two_of_three() -> ReportCheck<'static> {
-    ReportCheck {
-        route: ROUTE,
-        trust: Trust::new(3, 2, 0),
-        dismissed: &[],
-        requires_proofs: true,
-        now: Instant::now(),
-    }
+    ReportCheck { route: ROUTE, trust: Trust::new(3, 2, 0), dismissed: &[], now: Instant::now() }
 }
 
 fn three_of_four() -> ReportCheck<'static> {

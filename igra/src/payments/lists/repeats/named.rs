@@ -64,7 +64,7 @@ pub async fn in_recent_payments(payments: &[ListPayment], signers: &mut [Signer]
     if let Ok(page) = first_answer(signers, routes::PROVISIONAL, &query).await {
         page.items.iter().for_each(|listed| latest.note_item(&listed.item));
     }
-    // Only a warning: a failing feed must not stop payments, and signers of the first releases have no feed.
+    // Only a warning: a failing feed must not stop payments.
     if let Err(error) = read_feed(signers, &mut latest).await {
         Progress::new()
             .warn(format!("the list was not compared with the payments of named lists: {error:#}"));

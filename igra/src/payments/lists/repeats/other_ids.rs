@@ -125,8 +125,11 @@ pub(super) mod tests {
     }
 
     fn only_line(text: &str, options: &Options) -> ListPayment {
-        let line =
-            list::read(text.as_bytes(), "desk", Network::Simnet, options, &Default::default()).unwrap().list.lines.remove(0);
+        let line = list::read(text.as_bytes(), "desk", Network::Simnet, options, &Default::default())
+            .unwrap()
+            .list
+            .lines
+            .remove(0);
         ListPayment::new(line.number, line.request.unwrap(), Network::Simnet)
     }
 }

@@ -192,7 +192,10 @@ fn one_payment() -> String {
 fn first_line(rows: &str, decimal_mark: Option<DecimalMark>) -> Result<String> {
     let (text, _) = read(&workbook(&[("visible", rows)]))?;
     let options = Options { name: None, decimal_mark };
-    let line = list::read(text.as_bytes(), "desk", Network::Simnet, &options, &Default::default())?.list.lines.remove(0);
+    let line = list::read(text.as_bytes(), "desk", Network::Simnet, &options, &Default::default())?
+        .list
+        .lines
+        .remove(0);
     let request = line.request.map_err(anyhow::Error::msg)?;
     Ok(format!("{}: {} {}", line.number, request.id, request.amount.to_kas()))
 }

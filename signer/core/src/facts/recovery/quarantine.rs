@@ -4,19 +4,10 @@
 //! quarantine once no transaction that was signed before the tag was drawn can spend any UTXO of the group.
 
 use schemars::JsonSchema;
-use serde::{Deserialize, Deserializer, Serialize, Serializer};
+use serde::{Deserialize, Serialize};
 
 use super::sweep_rule::{FinalCoin, Move, Moves, Scan, Stays, may_leave, unswept};
 use crate::{facts::Facts, prelude::*};
-
-#[derive(Serialize, JsonSchema)]
-pub(crate) struct UnsweptFields {
-    /// The number of UTXOs that have not been swept yet.
-    unswept: usize,
-    /// The same as `unswept`.
-    #[schemars(extend("deprecated" = true))]
-    unwashed: usize,
-}
 
 /// What a signer in quarantine waits for.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -31,8 +22,6 @@ pub enum Missing {
     /// The sweep of UTXOs that transactions which this member approved or signed earlier could still spend.
     Coins {
         /// The number of UTXOs that have not been swept yet.
-        #[serde(flatten, serialize_with = "unswept_fields", deserialize_with = "either_field")]
-        #[schemars(with = "UnsweptFields")]
         unswept: usize,
         /// The number of UTXOs that the group has.
         of: usize,
@@ -162,22 +151,6 @@ impl<R: Rules> Facts<'_, R> {
         // A transaction from a gap may have been final for a long time without this signer's knowledge.
         paid.filter(|_| creator.is_final || creator.unseen).map(coin)
     }
-}
-
-/// Writes the JSON field `unswept` under both of its names.
-pub(crate) fn unswept_fields<S: Serializer>(count: &usize, to: S) -> Result<S::Ok, S::Error> {
-    UnsweptFields { unswept: *count, unwashed: *count }.serialize(to)
-}
-
-/// Reads the field `unswept` under either name, because some releases send only one.
-fn either_field<'de, D: Deserializer<'de>>(from: D) -> Result<usize, D::Error> {
-    #[derive(Deserialize)]
-    struct UnsweptAliases {
-        unswept: Option<usize>,
-        unwashed: Option<usize>,
-    }
-    let UnsweptAliases { unswept, unwashed } = UnsweptAliases::deserialize(from)?;
-    unswept.or(unwashed).ok_or_else(|| serde::de::Error::missing_field("unswept"))
 }
 
 fn as_move(record: &ChainRecord) -> Move<'_, Tag> {

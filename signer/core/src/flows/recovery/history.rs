@@ -146,7 +146,7 @@ impl<R: Rules> Coordinator<R> {
         let Some(reach) = reached.get(needed - 1).copied().filter(|_| !waits) else { return };
         let moved = pages.iter().filter(|(_, page)| page.upto.is_none() && page.moved).count();
         // Without a gap, this member has seen every migration itself, unless its key's date is wrong. One peer is not
-        // enough then, because earlier releases also report a move that was called off.
+        // enough then, because a database of version 0.1 also shows a move that was called off.
         let is_before_key = self.gaps.unread == Some(gap.to)
             && self.gaps.list == GapList::default()
             && !self.facts().needs_history();

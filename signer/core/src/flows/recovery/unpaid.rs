@@ -3,15 +3,6 @@
 use crate::{coordinator::Coordinator, prelude::*};
 
 impl<R: Rules> Coordinator<R> {
-    /// Upgrades records up to version 9, in which a release by an administrator did not record the history as lost.
-    pub(crate) fn recall_release(&mut self) {
-        let was_released = self.readiness.has_had(InterventionKind::QuarantineReleased);
-        let gap = self.gaps.list.0.iter().rfind(|gap| was_released && gap.state == GapState::ClosedByAdmin);
-        if self.gaps.lost.is_none() && (gap.is_some() || self.readiness.lacks_predecessors_history()) {
-            self.gaps.lose_history(gap.map_or(0, |gap| gap.to), &mut self.out);
-        }
-    }
-
     pub(crate) fn on_unpaid(
         &mut self,
         source: Option<SourceName>,

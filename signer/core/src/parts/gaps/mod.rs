@@ -26,7 +26,8 @@ pub(crate) struct Gaps {
     pub unread: Option<u64>,
     #[readonly]
     pub statements: Statements,
-    gap_hold: GapHold,
+    /// The start of the first gap because of which this signer holds all events.
+    held_from: Option<u64>,
     unanswered: u32,
     /// The peers' responses about the events that were paid or voided in the first open gap.
     pub histories: Histories,
@@ -36,40 +37,35 @@ pub(crate) struct Gaps {
 }
 
 impl Gaps {
-    pub(crate) fn restore(records: &mut Records, out: &mut Out) -> Self {
-        let list = take(&mut records.gaps);
-        let is_unsearched = list != GapList::default();
-        // Earlier versions kept a part of the gap list in the record `Past`, which is now written without it.
-        out.write_all(is_unsearched.then(|| Row::gaps(&list)));
-        out.write_all(records.coins.iter().map(Row::forget_coin));
-        let KeyDate { unread, contradicted_by, first_paid: _ } = take(&mut records.key_date);
-        let (lost, statements, gap_hold) =
-            (records.lost.take(), take(&mut records.statements), records.gap_hold);
-        let mut gaps = Self { list, lost, unread, statements, gap_hold, is_unsearched, ..Self::default() };
-        if let Some(unread) = unread.filter(|_| !contradicted_by.is_empty()) {
-            gaps.set_unread(None, out);
-            gaps.add(0, unread, out);
+    pub(crate) fn restore(records: &mut Records) -> Self {
+        Self {
+            is_unsearched: records.gaps != GapList::default(),
+            list: take(&mut records.gaps),
+            lost: records.lost.take(),
+            unread: records.unread,
+            statements: take(&mut records.statements),
+            held_from: records.held_from,
+            ..Self::default()
         }
-        gaps
     }
 
     /// The first open gap because of which this signer holds all events.
     pub(crate) fn holding_gap(&self) -> Option<Gap> {
-        let GapHold::Open { from, .. } = self.gap_hold else { return None };
+        let from = self.held_from?;
         self.list.0.iter().find(|gap| gap.state == GapState::Open && gap.to > from).copied()
     }
 
     /// Starts to hold all events because of the open gaps from this DAA score on.
     pub(crate) fn begin_hold(&mut self, from: u64, out: &mut Out) {
-        if self.gap_hold == GapHold::Over {
-            (self.gap_hold, self.unanswered) = (GapHold::Open { from, has_failed: false }, 0);
-            out.write(Row::gap_hold(self.gap_hold));
+        if self.held_from.is_none() {
+            (self.held_from, self.unanswered) = (Some(from), 0);
+            out.write(Row::gap_hold(self.held_from));
         }
     }
 
     /// Stops holding events for a gap: it is closed, all other members know it, or a quarantine has begun.
     pub(crate) fn end_hold(&mut self, out: &mut Out) {
-        out.write_all((take(&mut self.gap_hold) != GapHold::Over).then(|| Row::gap_hold(GapHold::Over)));
+        out.write_all(self.held_from.take().map(|_| Row::gap_hold(None)));
     }
 
     /// Resets the count of unanswered rounds, because peers are sending the gap's history.
@@ -156,7 +152,7 @@ impl Gaps {
 
     pub(crate) fn set_unread(&mut self, unread: Option<u64>, out: &mut Out) {
         self.unread = unread;
-        out.write(Row::key_date(&KeyDate { unread, ..KeyDate::default() }));
+        out.write(Row::key_date(unread));
     }
 
     /// Records a member's signed claim of a final transaction for an event, unless it repeats its last claim.

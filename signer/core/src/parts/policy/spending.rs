@@ -108,21 +108,8 @@ impl PolicyInForce {
         }
     }
 
-    /// Restores the reserved payments. In an older database, spent payments are among the reserved ones.
-    pub(crate) fn restore_volumes(
-        &mut self,
-        rows: BTreeMap<EventKey, VolumeEntry>,
-        archive: &mut Archive,
-        out: &mut Out,
-    ) {
-        for (event, entry) in rows {
-            let mut accepted = 0;
-            if entry.state != VolumeState::Reserved {
-                accepted = archive.tombstone(&event).map_or(0, |tombstone| tombstone.daa_score);
-                out.write_all([Row::release(&event), archive.keep(Row::paid(accepted, &event, &entry))]);
-            }
-            self.volumes.insert(event, entry, accepted);
-        }
+    pub(crate) fn restore_volumes(&mut self, reserved: BTreeMap<EventKey, VolumeEntry>) {
+        reserved.into_iter().for_each(|(event, entry)| self.volumes.insert(event, entry, 0));
     }
 
     /// Loads the spent payments within the policy's windows, counted back from the DAA score `tip`, and drops all

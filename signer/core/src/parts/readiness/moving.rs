@@ -38,9 +38,7 @@ impl Readiness {
         let recorded = recorded.filter(|succession| succession.from == from);
         self.succession =
             recorded.or(Some(Succession { from, unseen, known: None, begun: None, claim: None }));
-        // Up to record version 6, only the interventions recorded an administrator's release.
-        let is_released = self.has_had(InterventionKind::PredecessorReleased);
-        self.change_succession(out, |succession| succession.claim = succession.claim.filter(|_| is_released));
+        out.write_all(self.succession.iter().map(Row::succession));
     }
 
     /// Records that this member's node cannot show the predecessor's payments up to this DAA score.

@@ -176,7 +176,7 @@ mod tests {
         assert_eq!(deadline(3, 28_900), 29_000);
     }
 
-    /// Seed 5006434 of version 0.3: one of four members is gone, and two have started again in view 0.
+    /// One of four members is gone, and two have started again in view 0.
     #[test]
     fn two_members_catch_up_with_a_third_although_they_cannot_believe_it_alone() {
         let group = group(4, 3, None);

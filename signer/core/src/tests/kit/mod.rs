@@ -457,7 +457,10 @@ pub(crate) fn tip_at(virtual_daa: u64) -> ChainUpdate {
 
 /// An administrator imports a page of requests that were paid or voided elsewhere.
 pub(crate) fn ended_there(ended: Vec<EndedEvent>) -> Input {
-    Input::PastEvents { events: ended.into_iter().map(Into::into).collect(), reason: "anna: from alpha's signer".to_owned() }
+    Input::PastEvents {
+        events: ended.into_iter().map(Into::into).collect(),
+        reason: "anna: from alpha's signer".to_owned(),
+    }
 }
 
 /// A valid partial signature of any member.

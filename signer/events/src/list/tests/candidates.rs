@@ -122,8 +122,7 @@ fn the_overview_has_the_title_the_columns_and_the_other_values() {
     let text = format!("May,,draft\nID,Wallet,KAS,Approved,Name,\n{}", String::from_iter(rows));
 
     let Reading { overview, .. } =
-        read(text.as_bytes(), "desk", Network::Simnet, &Options::default(), &Choice::default())
-            .unwrap();
+        read(text.as_bytes(), "desk", Network::Simnet, &Options::default(), &Choice::default()).unwrap();
 
     assert_eq!(
         overview,
@@ -166,7 +165,7 @@ proptest! {
         };
         let mut text = line(title.iter().map(String::as_str).collect());
         for (row, added) in table.lines().zip([name, first, second]) {
-            let (mut fields, added) = (Vec::from_iter(row.split(';')), added.replace(['@', '%'], ""));
+            let (mut fields, added) = (Vec::from_iter(row.split(';')), added.replace(['@', '%', char::REPLACEMENT_CHARACTER], ""));
             fields.insert(place.min(fields.len()), &added);
             text += &line(fields);
         }

@@ -207,13 +207,7 @@ fn reading(text: &str, flags: &Flags) -> Result<Reading, ListError> {
         amount_column: value("--amount-column"),
         id_column: value("--id-column"),
     };
-    read(
-        text.as_bytes(),
-        "desk",
-        Network::Simnet,
-        &Options { name: value("--name"), decimal_mark },
-        &choice,
-    )
+    read(text.as_bytes(), "desk", Network::Simnet, &Options { name: value("--name"), decimal_mark }, &choice)
 }
 
 fn money(requests: &[Request]) -> Vec<(&str, &str, Sompi)> {

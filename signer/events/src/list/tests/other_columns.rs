@@ -63,8 +63,7 @@ fn a_status_objects_to_a_refused_line_and_to_a_paid_one_among_open_ones() {
         let rows = statuses.iter().enumerate().map(|(at, status)| format!("p{at};{};2;{status}\n", to(3)));
         let text = format!("id;address;amount;{name}\n{}", String::from_iter(rows));
 
-        let reading =
-            read(text.as_bytes(), "desk", Network::Simnet, &Options::default(), &Choice::default());
+        let reading = read(text.as_bytes(), "desk", Network::Simnet, &Options::default(), &Choice::default());
 
         assert_eq!(Vec::from_iter(reading.unwrap().objections.into_keys()), lines, "{text}");
     }

@@ -205,7 +205,7 @@ async fn two_jobs_return_each_surplus_once_beyond_all_limits_and_use_none_of_the
 
         site.until_balance(TARGET).await;
         assert_eq!(compare_reports_with_the_chain(site).await, ["to_reserve"; 2]);
-        assert_eq!(site.json("budget").await["budgets"][0]["usedSompi"], "0");
+        assert_eq!(site.json("show limits").await["budgets"][0]["usedSompi"], "0");
         site.request("the-whole-limit", limit).await;
         site.until(Fleet::SOURCE, "the-whole-limit", is_accepted).await;
     })
@@ -447,7 +447,7 @@ async fn compare_reports_with_the_chain(site: &Site) -> Vec<String> {
 
     let closing = json!(group.0.to_string());
     let statement =
-        site.eventually(async || site.json("statement").await, |it| it["closingSompi"] == closing).await;
+        site.eventually(async || site.json("show statement").await, |it| it["closingSompi"] == closing).await;
     let mut expected = RESERVE.0;
     for item in statement["items"].as_array().unwrap().iter().filter(|item| item["reserve"] == true) {
         let amount: u64 = item["amountSompi"].as_str().unwrap().parse().unwrap();
@@ -458,7 +458,7 @@ async fn compare_reports_with_the_chain(site: &Site) -> Vec<String> {
     }
     let fees_of_refills = expected.checked_sub(reserve.0);
     assert!(fees_of_refills.is_some_and(|fees| fees < kas(1).0 / 10), "{reserve} after {statement}");
-    let table = site.igra("statement").await;
+    let table = site.igra("show statement").await;
     table.split([',', '\r', '\n']).filter(|cell| cell.ends_with("_reserve")).map(str::to_owned).collect()
 }
 

@@ -90,7 +90,7 @@ const REFUSED: &[Case] = &[
     ("windows-1251-names.csv", NAME, OWED),
     ("value-date.csv", NAME, "pays 4250, 11800, 560.5\n"),
     ("gbk.csv", NAME, SAVE),
-    ("gbk.csv", "name=may;amount=C", OWED),
+    ("gbk.csv", "name=may;amount=C", SAVE),
 ];
 
 #[test]

@@ -9,8 +9,8 @@ use serde_json::{Value, json};
 use super::{first_objects, kind::Kind};
 use crate::{SignerImages, group::validate::validate, samples};
 
-/// All keys that signers of commit 8ba3da8 know in `policy.yaml`. A key that is newer must be left out while nobody uses
-/// it, so do not add it here.
+/// The keys in `policy.yaml` of a group that uses no optional feature. Signers of 0.4 know them all. A newer key must be left
+/// out while nobody uses it, so do not add it here.
 const POLICY: &str = "
 amount: {minSompi, maxSompi}
 volumes: {name, window: {seconds, utcDay}, limitSompi, scope}
@@ -36,7 +36,6 @@ predecessor: {signatureScheme, threshold, publicKeys, dustSompi}
 members: {name, publicKey, transportId, addresses}
 member:
 dataDir:
-volumeId:
 keys: {signingKeyFile, transportKeyFile}
 kaspaNode: {endpoints}
 gossip: {listen}
@@ -64,9 +63,10 @@ fn signers_of_the_version_before_know_every_key_if_no_newer_feature_is_used() {
 
     let objects = first_objects(&valid, &BTreeMap::from([("alpha".to_owned(), "claim-uid".to_owned())]));
 
-    let map = objects.iter().find(|built| built.kind == Kind::ConfigMap && built.name == "treasury-alpha");
-    let files = &map.unwrap().object["data"];
+    let maps =
+        objects.iter().filter(|built| built.kind == Kind::ConfigMap).map(|built| &built.object["data"]);
     for (file, known) in [("policy.yaml", POLICY), ("config.yaml", CONFIG)] {
+        let files = maps.clone().find(|files| files[file].is_string()).unwrap();
         assert_eq!(keys(files[file].as_str().unwrap()), keys(known), "{file}");
     }
 }

@@ -8,7 +8,7 @@ use igra_keys::test_keys;
 use serde_json::Value;
 use tempfile::TempDir;
 
-const NEW: &str = "new shop --role submit,read --out shop.json";
+const NEW: &str = "create shop --role submit,read --out shop.json";
 const ALPHA: &str = "--config alpha.yaml";
 
 #[test]
@@ -64,11 +64,12 @@ fn each_members_own_certificate_is_trusted_and_a_missing_one_is_named() {
 #[test]
 fn no_entry_is_printed_that_would_close_a_members_api() {
     let folder = with_members(|_| ());
-    let (entry, _) = igra(&folder, &format!("new shop --role read --out reader.json {ALPHA}")).unwrap();
+    let (entry, _) = igra(&folder, &format!("create shop --role read --out reader.json {ALPHA}")).unwrap();
     write(&folder, "tokens.yaml", &format!("tokens:\n{entry}"));
 
     let same_name = igra(&folder, &format!("{NEW} {ALPHA}")).unwrap_err();
-    let same_token = igra(&folder, &format!("new till --role read --out reader.json {ALPHA}")).unwrap_err();
+    let same_token =
+        igra(&folder, &format!("create till --role read --out reader.json {ALPHA}")).unwrap_err();
 
     assert!(same_name.contains("shop already has another token"), "{same_name}");
     assert!(same_token.contains("has the token of shop"), "{same_token}");
@@ -79,7 +80,7 @@ fn no_entry_is_printed_that_would_close_a_members_api() {
 fn igra(folder: &TempDir, arguments: &str) -> Result<(String, String), String> {
     let mut command = Command::new(env!("CARGO_BIN_EXE_igra"));
     command.env("KUBECONFIG", folder.path().join("absent")).env_remove("KUBERNETES_SERVICE_HOST");
-    let done = command.arg("token").args(arguments.split(' ')).current_dir(folder.path()).output().unwrap();
+    let done = command.arg("access").args(arguments.split(' ')).current_dir(folder.path()).output().unwrap();
     let (printed, shown) = (String::from_utf8(done.stdout).unwrap(), String::from_utf8(done.stderr).unwrap());
     if done.status.success() { Ok((printed, shown)) } else { Err(shown) }
 }

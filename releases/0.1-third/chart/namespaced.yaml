@@ -1,2 +1,0 @@
-# Gives the operator rights only in the namespace treasury, which must exist.
-watchNamespaces: [treasury]

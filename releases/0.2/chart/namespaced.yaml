@@ -1,2 +1,0 @@
-# Restricts the operator and its permissions to the namespace treasury, which must exist.
-watchNamespaces: [treasury]
