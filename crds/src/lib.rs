@@ -2,6 +2,7 @@
 //! group may pay, and who may ask. A [`PaymentRequest`] asks for one payment. The crate also has their conditions and
 //! reasons, and the definitions for the API server.
 #![deny(missing_docs)]
+// `unreachable_pub` is off, because `KubeSchema` repeats each struct inside a function.
 
 mod bridges;
 #[doc(hidden)]

@@ -1,4 +1,4 @@
-//! Finds a port of the S3 server that the backup's NetworkPolicy blocks.
+//! Finds a port of the S3 server or its proxy that the backup's NetworkPolicy blocks.
 
 use std::collections::BTreeSet;
 

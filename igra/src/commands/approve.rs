@@ -79,7 +79,8 @@ impl Approve {
         let content = fs::read(&file).with_context(|| {
             format!("could not read {} (for a held payment with this id, pass its event key)", place())
         })?;
-        let text = igra_config::text::decode(&content);
+        let text =
+            igra_config::text::unicode(&content).ok_or(igra_config::text::NotUnicode).with_context(place)?;
         let is_resource =
             serde_yaml::from_str(&text).is_ok_and(|yaml: serde_yaml::Value| yaml["kind"].is_string());
         let resource: Option<PaymentRequest> =

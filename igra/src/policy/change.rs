@@ -152,8 +152,8 @@ impl Change {
                 begun.signed_by().join(", ")
             );
         }
-        let (old, mut wanted) =
-            (text::decode(&self.content), file::without_fields_of_cluster(self.after.clone()));
+        let old = text::unicode(&self.content).ok_or(text::NotUnicode).with_context(|| place.to_string())?;
+        let mut wanted = file::without_fields_of_cluster(self.after.clone());
         let changed = Document::parse(&self.file, serde_yaml::to_string(&wanted)?.as_bytes(), wanted.clone());
         let signed = self.sign(changed.context("the changed policy would be invalid")?)?;
         if let Some((_, signed)) = &signed {

@@ -2,6 +2,8 @@
 //!
 //! The YAML library does not say where a value stands. So this module proposes edits by indentation, and accepts one only
 //! if the library reads the wanted document from the result.
+//!
+//! `yamlpatch` keeps comments too, but cannot append to a list in brackets.
 
 use std::ops::Range;
 

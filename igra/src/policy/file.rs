@@ -52,7 +52,7 @@ impl Document {
             let rules = PolicyFile::parse(file, content);
             // That reader stops at the first field of a resource, before it reaches the real mistake.
             if rules.as_ref().is_err_and(|error| error.to_string().contains("`apiVersion`")) {
-                serde_yaml::from_str::<Value>(&text::decode(content)).with_context(|| {
+                serde_yaml::from_str::<Value>(&text::yaml(content)?).with_context(|| {
                     format!("{} must be one YAML document, indented with spaces", file.display())
                 })?;
             }

@@ -63,10 +63,6 @@ pub(super) async fn ask(
     };
     let mut client = client(SocketAddr::new(ip.parse()?, port))?;
     let refused = match timeout(PATIENCE, client.call(route, body)).await.context("no response in time")? {
-        // Earlier signers show the payment of an id for every request with that id, if they do not know its amount.
-        Ok(known) if known.is_paid() && known.amount_sompi.is_none() => {
-            return Ok(MemberResponse::Unconfirmed { event: known.event.to_string() });
-        }
         Ok(known) => return Ok(MemberResponse::Known(known)),
         Err(Error::Refused(refused)) => refused,
         Err(error) => return Err(error.into()),

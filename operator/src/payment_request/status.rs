@@ -48,8 +48,6 @@ const LATEST_WHILE_PENDING: Duration = Duration::from_secs(15);
 pub enum Heard {
     /// A member has accepted the request, and shows this event for it.
     Known(Event),
-    /// The same as `Denied`, without a word on the other members.
-    Refused(Refusal, Option<String>),
     /// The members that were asked do not accept it, but it may have been paid or may still be paid.
     Denied {
         /// The code and the reason that a member gave.
@@ -148,11 +146,6 @@ fn next_state(
             let transaction = known.transaction.map(|id| id.to_string());
             (PaymentRequestStatus { state, event, transaction, refusal, ..old }, why)
         }
-        Heard::Refused(refusal, event) => {
-            let doubt = "not every member has ruled out a payment".to_owned();
-            next_state(request, old, Heard::Denied { refusal, event, doubt }, now)
-        }
-        // A member has shown a transaction for this very request, so the members of today must have lost something.
         Heard::Never(_) | Heard::Unconfirmed(_) if old.state == SETTLED => (old, String::new()),
         Heard::Never(_) if old.transaction.is_some() => (
             with(UNKNOWN, None),
@@ -344,8 +337,11 @@ mod tests {
             (request.metadata.namespace, request.spec.id) = (Some("staging".to_owned()), id.to_owned());
             let refusal = Refusal { code: "amount_above_max".to_owned(), message: String::new() };
 
-            let status =
-                status(&request, Heard::Refused(refusal, Some("4f0c".to_owned())), Timestamp::UNIX_EPOCH);
+            let status = status(
+                &request,
+                Heard::Denied { refusal, event: Some("4f0c".to_owned()), doubt: String::new() },
+                Timestamp::UNIX_EPOCH,
+            );
 
             let (_, command) = status.conditions[0].message.split_once("run: ").unwrap();
             let start =
@@ -488,7 +484,8 @@ mod tests {
         let request =
             serde_json::from_value(json!({"metadata": {"generation": 1}, "spec": spec, "status": old}))
                 .unwrap();
-        let heard = Heard::Refused(Refusal { code: code.to_owned(), message: String::new() }, None);
+        let refusal = Refusal { code: code.to_owned(), message: String::new() };
+        let heard = Heard::Denied { refusal, event: None, doubt: String::new() };
         PaymentRequest { status: Some(status(&request, heard, Timestamp::UNIX_EPOCH)), ..request }
     }
 }

@@ -1,7 +1,7 @@
 //! The HTTP API of a signer: its [`routes`], their requests and responses, its error codes, and a [`Client`].
 //!
 //! The signer, `igra`, the operator and `openapi.json` all use these types. They also parse the responses of the
-//! release before: a field that it omits is `None` or empty, and in a field of the type [`Open`] a code
+//! previous release: a field that it omits is `None` or empty, and in a field of the type [`Open`] a code
 //! of a later version is [`Open::Unknown`].
 //!
 //! ```no_run

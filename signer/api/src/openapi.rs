@@ -16,7 +16,7 @@ pub fn document() -> Value {
         settings.definitions_path = "/components/schemas".into();
         settings.meta_schema = None;
     });
-    // The defaults serve only to parse the responses of the release before. The current signer sends every field.
+    // The defaults serve only to parse the responses of the previous release. The current signer sends every field.
     let without_defaults = RecursiveTransform(|schema: &mut Schema| _ = schema.remove("default"));
     let mut answers =
         settings.with_transform(plain::PlainEnums).with_transform(without_defaults).into_generator();

@@ -24,7 +24,12 @@ pub fn replace(path: &Path, content: &[u8], mode: u32) -> io::Result<File> {
 
 /// The first half of [`replace`], for a caller that writes the content itself.
 pub fn begin(path: &Path, mode: u32) -> io::Result<NamedTempFile> {
-    tempfile::Builder::new().permissions(Permissions::from_mode(mode)).tempfile_in(path.with_file_name("."))
+    // A process that is killed leaves this file, so its name says what it is.
+    let name = path.with_added_extension("unfinished-");
+    tempfile::Builder::new()
+        .prefix(name.file_name().unwrap_or_default())
+        .permissions(Permissions::from_mode(mode))
+        .tempfile_in(path.with_file_name("."))
 }
 
 /// The second half of [`replace`].

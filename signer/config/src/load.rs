@@ -47,7 +47,7 @@ const TOP_KEYS: [&str; 25] = [
 
 /// Reads a strict YAML file. Environment variables do not change it.
 pub(crate) fn yaml<T: DeserializeOwned>(file: &Path, content: &[u8]) -> Result<T, ConfigError> {
-    let content = text::decode(content);
+    let content = text::yaml(content).map_err(|error| Problem::at(file, "", error.to_string()))?;
     // The reader's error would quote such a text. It may be a key file: the operator chooses the paths, and reads the error.
     if let Ok(serde_yaml::Value::String(_) | serde_yaml::Value::Number(_)) = serde_yaml::from_str(&content) {
         return Err(Problem::at(
@@ -140,7 +140,8 @@ impl Config {
         environment: impl IntoIterator<Item = (String, String)>,
     ) -> Result<Self, ConfigError> {
         let file = path.as_ref();
-        let text = text::decode(&bytes(file)?).into_owned();
+        let text =
+            text::yaml(&bytes(file)?).map_err(|error| Problem::at(file, "", error.to_string()))?.into_owned();
         // Figment keeps no positions, so the YAML reader reports a text that is not YAML at all.
         serde_yaml::from_str::<serde_yaml::Value>(&text).map_err(|error| unreadable(file, &text, &error))?;
         let layers = environment

@@ -8,6 +8,11 @@ use tabwriter::TabWriter;
 /// What [`decode`] puts in the place of invalid bytes.
 pub const REPLACEMENT: char = char::REPLACEMENT_CHARACTER;
 
+/// A file has bytes that are invalid in its encoding.
+#[derive(Debug, thiserror::Error)]
+#[error("the file is not UTF-8: save it as UTF-8")]
+pub struct NotUnicode;
+
 /// Reads UTF-8, or UTF-16 with a byte order mark.
 pub fn decode(bytes: &[u8]) -> Cow<'_, str> {
     UTF_8.decode(bytes).0
@@ -17,6 +22,13 @@ pub fn decode(bytes: &[u8]) -> Cow<'_, str> {
 pub fn unicode(bytes: &[u8]) -> Option<Cow<'_, str>> {
     let (text, _, has_errors) = UTF_8.decode(bytes);
     (!has_errors).then_some(text)
+}
+
+/// Like [`decode`], for a YAML file. Only its comments may have invalid bytes, because a name must not change.
+pub fn yaml(bytes: &[u8]) -> Result<Cow<'_, str>, NotUnicode> {
+    let (text, _, has_errors) = UTF_8.decode(bytes);
+    let is_damaged = |value: serde_yaml::Value| format!("{value:?}").contains(REPLACEMENT);
+    if has_errors && serde_yaml::from_str(&text).is_ok_and(is_damaged) { Err(NotUnicode) } else { Ok(text) }
 }
 
 /// The certificates in a PEM text, without its private keys. Empty if the text is not PEM.
@@ -69,6 +81,14 @@ pub fn plural<N: Display + PartialEq + From<u8>>(number: N, one: &str, many: &st
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn only_the_comments_of_a_yaml_file_may_be_in_another_encoding() {
+        assert!(yaml(b"# f\xfcr uns\nname: desk").is_ok());
+        for damaged in [&b"name: b\xfcro"[..], b"b\xfcro: 1", b"names: [a, 'b\xfcro']"] {
+            assert!(yaml(damaged).is_err());
+        }
+    }
 
     #[test]
     fn only_one_is_singular() {

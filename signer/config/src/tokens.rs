@@ -85,8 +85,8 @@ impl TokensFile {
 
     /// Checks the content of the file. The path is only for errors, which never hold a token.
     pub fn parse(path: &Path, content: &[u8]) -> Result<Self, ConfigError> {
-        let file: Written =
-            serde_yaml::from_str(&crate::text::decode(content)).map_err(|error| unreadable(path, &error))?;
+        let text = crate::text::yaml(content).map_err(|error| Problem::at(path, "", error.to_string()))?;
+        let file: Written = serde_yaml::from_str(&text).map_err(|error| unreadable(path, &error))?;
         let mut tokens: Vec<TokenEntry> = Vec::new();
         for (at, written) in file.tokens.into_iter().enumerate() {
             let fail = |key: &str, what: &str| Problem::at(path, format!("tokens.{at}.{key}"), what);

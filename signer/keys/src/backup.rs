@@ -368,7 +368,6 @@ impl Derivation {
     }
 }
 
-/// A new file survives a crash only when its entry in the folder is on the disk as well.
 fn place(line: &Option<usize>) -> String {
     line.map(|line| format!(" (line {line})")).unwrap_or_default()
 }

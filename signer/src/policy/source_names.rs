@@ -18,7 +18,10 @@ pub(crate) fn read(policy_file: &Path) -> Result<Vec<SourceName>, ConfigError> {
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
         Err(source) => return Err(ConfigError::Read { file, source }),
     };
-    Ok(text::decode(&bytes).lines().map(|line| SourceName(line.trim().to_owned())).collect())
+    let Some(names) = text::unicode(&bytes) else {
+        return Err(ConfigError::Read { file, source: io::Error::other(text::NotUnicode) });
+    };
+    Ok(names.lines().map(|line| SourceName(line.trim().to_owned())).collect())
 }
 
 /// The API shows each line, so a symbolic link must not lead to a key. Kubernetes links to a file of the same name.

@@ -1,4 +1,4 @@
-//! Faults that seeds found once. Each has its own scenario, so that another draw of the random numbers does not lose
+//! Regression tests for faults that the simulator has found. Each has its own scenario, so that another draw of the random numbers does not lose
 //! it.
 
 use std::collections::BTreeMap;

@@ -28,9 +28,8 @@ impl Archive {
     /// Names a finished download after its PVC and the present time.
     pub fn keep(download: NamedTempFile, folder: &Path, claim: &str) -> Result<Self> {
         ensure!(is_complete(download.path())?, "the download was cut short: run this command again");
-        download.as_file().sync_all()?;
         let path = folder.join(format!("{claim}.{}.tar", time(now()).strftime("%Y%m%dT%H%M%SZ")));
-        download.persist(&path)?;
+        igra_config::file::finish(download, &path)?;
         Ok(Self(path))
     }
 

@@ -193,6 +193,8 @@ fn gist(memo: &str) -> Option<String> {
     if matches!(letters.as_str(), "" | "e") || memo.starts_with(['\'', '=', '+', '-', '@']) {
         return None;
     }
+    // A spreadsheet may have damaged the other letters.
+    let letters = letters.replace(|letter: char| !letter.is_ascii(), "");
     let month =
         MONTHS.into_iter().find(|month| letters.starts_with(month) && letters.len() <= "september".len());
     Some(

@@ -107,7 +107,6 @@ pub(crate) fn audit_fact_of_alarm<'a>(alarm: &Alarm) -> Option<AuditFact<'a>> {
         Alarm::OwnLogCut { had, has } => Some(AuditFact::OwnLogCut { had: *had, has: *has }),
         // The proofs are stored elsewhere, and a dishonest member could cause an unlimited number of entries.
         Alarm::Equivocation { .. } => None,
-        // This alarm concerns the member's knowledge of the history, and no funds.
         // The halt or the quarantine that follows has an entry.
         Alarm::OwnPromiseUnknown { .. }
         | Alarm::OwnEpochUnknown { .. }

@@ -29,7 +29,7 @@ impl Records {
         Ok(())
     }
 
-    /// The database used to keep the group's UTXOs.
+    /// Deletes the rows of the group's UTXOs, which earlier releases stored.
     fn delete_coins(&mut self, journal: &dyn Journal) -> Result<(), RecordError> {
         each_row(journal, Family::Chain, &[COIN], |key, value| {
             Stored { family: Family::Chain, key, value }.read::<Outpoint>()?;
@@ -49,7 +49,7 @@ impl Records {
         }
     }
 
-    /// Spent payments used to stay among the reserved ones.
+    /// Moves spent payments out of the reserved ones, where earlier releases stored them.
     fn move_spent_payments(&mut self, journal: &dyn Journal) {
         for (event, entry) in self.volumes.extract_if(.., |_, entry| entry.state != VolumeState::Reserved) {
             let ended =

@@ -27,7 +27,7 @@ fn a_members_node_is_behind_by_its_distance_to_the_furthest_node() {
     let mut signer = Signer::new(1, Q2);
     signer.take(Input::PeerUp(MemberIndex(0)));
     signer.take(Input::PeerUp(MemberIndex(2)));
-    assert_eq!(behind(&signer), [None, Some(0), None], "members of an earlier version say nothing");
+    assert_eq!(behind(&signer), [None, Some(0), None], "members that have not reported yet");
 
     // This signer's node shows 100.
     signer.hear(0, &health(130));

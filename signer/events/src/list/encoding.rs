@@ -1,4 +1,4 @@
-//! Turns the bytes of a list into text. A character that cannot be decoded is harmless only in an ignored column.
+//! Turns the bytes of a list into text. A character that cannot be decoded is harmless only in a word of an ignored column.
 
 use std::borrow::Cow;
 
@@ -35,11 +35,17 @@ pub(super) fn check_head<'a>(text: &str, head: Result<Head<'a>, ListError>) -> R
 }
 
 pub(super) fn check_row(head: &Head<'_>, columns: &Columns, row: &table::Row<'_>) -> Result<(), String> {
-    let is_ignored = |at: usize| {
-        let name = head.name(at);
-        columns.unused().any(|it| it == at) && !units::is_currency_column(name) && !status::is_column(name)
+    // It could be a currency sign, or a thousands separator that hides a second column of amounts.
+    let is_harmless = |at: usize| {
+        let (name, field) = (head.name(at), row.field(at));
+        let is_word = field.contains(|it: char| it.is_ascii_alphabetic())
+            && !field.contains(|it: char| it.is_ascii_digit());
+        let is_ignored = columns.unused().any(|it| it == at)
+            && !units::is_currency_column(name)
+            && !status::is_column(name);
+        is_word && is_ignored && !name.is_empty()
     };
-    match (0..columns.width).find(|at| row.field(*at).contains(REPLACEMENT) && !is_ignored(*at)) {
+    match (0..row.width()).find(|at| row.field(*at).contains(REPLACEMENT) && !is_harmless(*at)) {
         Some(at) => Err(format!(
             "the column {} has a character that cannot be read, because the file {SAVE}",
             label(head, at)

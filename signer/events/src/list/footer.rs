@@ -1,9 +1,11 @@
 //! Checks the totals and counts below the last payment, and distinguishes remarks from payments without an address.
 
+use igra_config::text::REPLACEMENT;
 use igra_group::Sompi;
 
 use super::{
-    Amount, Columns, DecimalMark, Line, amount, column_names::is_fee, quoted, table::Row, units, words,
+    Amount, Columns, DecimalMark, Line, amount, column_names::is_fee, encoding::SAVE, quoted, table::Row,
+    units, words,
 };
 
 /// The label of a total has one of these words.
@@ -32,7 +34,13 @@ pub(super) fn remove(
     let footer = Footer { columns, count, sum, last_id };
     for (row, line) in rows.iter().zip(below) {
         let text = row.joined(" ");
-        let unit = if says_kas { Ok(()) } else { units::check_text(&text) };
+        let unit = match says_kas {
+            _ if text.contains(REPLACEMENT) => {
+                Err(format!("the line cannot be read, because the file {SAVE}"))
+            }
+            true => Ok(()),
+            false => units::check_text(&text),
+        };
         match unit.and_then(|()| footer.meaning(row)) {
             Ok(Meaning::Total) => notes.push(format!(
                 "line {} is the total of the other lines, and is not paid: {}",

@@ -281,6 +281,26 @@ fn a_list_without_ids_keeps_the_ids_of_its_name_when_it_is_sorted_or_corrected()
 }
 
 #[test]
+fn a_currency_sign_or_a_separator_in_windows_1252_stops_the_list() {
+    for text in [
+        "id;address;amount\na;@;15\nb;@;10\nTotal in ~;;25\n",
+        "id;address;amount\na;@;15\n;;;\nAll amounts in ~\n",
+        "id;address;amount;\na;@;15;~\n",
+        "id;address;amount\na;@;15;~\n",
+        "id;address;amount;x\na;@;15;~\n",
+        "id;address;Total;Payout\na;@;1500;1~200\n",
+    ] {
+        for byte in [0x80, 0xa0] {
+            let content = Vec::from_iter(text.bytes().map(|it| if it == b'~' { byte } else { it }));
+
+            let read = list(&content, &Options::default());
+
+            assert!(!read.is_ok_and(|it| it.lines.iter().all(|line| line.request.is_ok())), "{text}");
+        }
+    }
+}
+
+#[test]
 fn a_file_that_is_no_list_is_refused_with_its_cause() {
     let too_long = format!("id,address,amount\n{}", "x\n".repeat(MAX_LINES));
     for (text, words) in [

@@ -14,7 +14,6 @@ const MULTISIG: bool = false;
 
 /// The accounts of one transaction of a rescue.
 #[derive(Clone, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Attribution {
     /// The account of each input.
     pub inputs: Vec<Account>,
@@ -24,7 +23,6 @@ pub struct Attribution {
 
 /// Why a signing file is not a safe rescue. Transactions are numbered from 1.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum RescueError {
     /// An input may be one of the group's own UTXOs.
     #[error("transaction {0} does not only rescue UTXOs from the group's deposit addresses")]

@@ -12,7 +12,6 @@ use super::{
 
 /// The transactions that lock a reserve, and the UTXOs that they leave.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Locks {
     /// The locks, largest UTXO first.
     pub transfers: Vec<Transfer>,

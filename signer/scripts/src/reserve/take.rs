@@ -17,7 +17,6 @@ pub enum Withdrawal {
 
 /// Why a take or a recovery is refused. Transactions are numbered from 1.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum TakeError {
     /// The descriptor has no `recovery`.
     #[error("this reserve has no recovery: its funds can only be taken by the full threshold of owners")]

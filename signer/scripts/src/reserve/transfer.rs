@@ -29,7 +29,6 @@ pub struct Transfer {
 
 /// Why a refill or a lock cannot be built.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum TransferError {
     /// The script does not have this key.
     #[error("the key {0} is neither the refill key nor an owner's key of this reserve")]

@@ -5,7 +5,6 @@ use igra_tx::{AddressError, Outpoint};
 
 /// Why a signing file cannot be created, read, signed or sent.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum FileError {
     /// The bytes are not JSON with the fields of a signing file. The parser's own message is left out, because it quotes
     /// the text, which may be a key file that was passed by mistake.

@@ -15,7 +15,6 @@ const SPENT_ALONE: Sompi = Sompi(20_000_000);
 
 /// The transactions for a signing file, and the UTXOs that they leave.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct Plan {
     /// The transactions.
     pub spends: Vec<Spend>,
@@ -29,7 +28,6 @@ pub struct Plan {
 
 /// Why the totals of a signing file could mislead the person who signs. Transactions are numbered from 1.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[non_exhaustive]
 pub enum Misleading {
     /// The fee may be higher than the file says.
     #[error("transaction {0} combines a UTXO of {least} or more with others, which could hide a large fee", least = SPENT_ALONE)]

@@ -23,7 +23,6 @@ const MAX_SCRIPT_BYTES: usize = 10_000;
 
 /// A transaction that pays one address. The amount that the outputs leave of the inputs is the fee.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize)]
-#[non_exhaustive]
 pub struct Spend {
     /// The UTXOs that it spends.
     pub inputs: Vec<Input>,
@@ -46,7 +45,6 @@ pub struct Spend {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 #[schemars(rename = "RecoveryTimelock")]
-#[non_exhaustive]
 pub struct Timelock {
     /// The number of keys that must sign.
     pub threshold: u8,
@@ -56,7 +54,6 @@ pub struct Timelock {
 
 /// A P2SH UTXO whose script has a branch with the wallet's multisig.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize)]
-#[non_exhaustive]
 pub struct Input {
     /// The UTXO.
     pub outpoint: Outpoint,

@@ -87,7 +87,7 @@ const REFUSED: &[Case] = &[
     ("windows-1251.csv", NAME, SAVE),
     ("windows-1251.csv", "name=may;amount=D", SAVE),
     ("windows-1251-as-utf-8.csv", NAME, "pays 1212.5, 3.25\n"),
-    ("windows-1251-names.csv", NAME, OWED),
+    ("windows-1251-names.csv", NAME, SAVE),
     ("value-date.csv", NAME, "pays 4250, 11800, 560.5\n"),
     ("gbk.csv", NAME, SAVE),
     ("gbk.csv", "name=may;amount=C", SAVE),
