@@ -70,9 +70,7 @@ const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(5);
 pub struct Settings {
     /// For UDP. Port 0 takes any free port.
     pub listen: SocketAddr,
-    /// The member that this signer runs for.
     pub me: MemberIndex,
-    /// The other members.
     pub peers: BTreeMap<MemberIndex, Peer>,
     /// The id of the iroh-gossip topic. It is a hash of the network and the group's id.
     pub topic: [u8; 32],
@@ -82,7 +80,6 @@ pub struct Settings {
     pub drop_gossip: bool,
 }
 
-/// Another member.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Peer {
     /// The key that the peer must prove in each connection. It is also the peer's endpoint id in iroh.
@@ -184,7 +181,6 @@ impl Gossip {
         Ok(Self { handle, router, tasks })
     }
 
-    /// Returns a handle for sending messages.
     pub fn handle(&self) -> GossipHandle {
         self.handle.clone()
     }

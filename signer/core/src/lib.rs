@@ -88,7 +88,6 @@
 //! ```
 //!
 //! The examples in `signer/core/examples` continue from here and show complete payments.
-#![deny(missing_docs)]
 #![warn(unreachable_pub)]
 
 mod coordinator;

@@ -4,7 +4,6 @@
 //! The compiler inlines this constant. So the shipped program has no switch for a rule, and no value in memory, in a
 //! file or in a message can turn one off.
 
-/// A safety rule of the core.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Rule {
     /// A proposal must pass the anchor rule before it is approved.
@@ -67,9 +66,7 @@ pub enum Rule {
     ChainTime,
 }
 
-/// The set of safety rules that a coordinator enforces.
 pub trait Rules {
-    /// Whether the coordinator enforces a rule.
     fn holds(rule: Rule) -> bool;
 
     /// Whether the simulator itself has signed these bytes with this transport key. If so, it skips the verification,

@@ -32,7 +32,6 @@ impl<R: Rules> Setup<R> {
         Self { config: group.config_digest(), group, me, timing, now, latest: now.utc, rules: PhantomData }
     }
 
-    /// n, the number of members.
     pub(crate) fn members(&self) -> usize {
         self.group.threshold().members().into()
     }

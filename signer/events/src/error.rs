@@ -8,7 +8,6 @@ use strum::{IntoStaticStr, VariantArray};
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{message}")]
 pub struct VerifyError {
-    /// The kind of error, for programs.
     pub code: VerifyCode,
     /// The field of the JSON form, for example `amountSompi` or `approvals.1.signature`.
     pub field: Option<String>,

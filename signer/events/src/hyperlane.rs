@@ -35,7 +35,6 @@ pub struct Delivery {
     pub metadata: Bytes,
 }
 
-/// The fields of a message.
 #[derive(Clone, Debug)]
 pub struct Message<'a> {
     /// The Keccak-256 hash of the whole message. It is also the message's event key.

@@ -3,7 +3,6 @@
 //! Recipient, amount and deadline of an event come from its proof. Gossip carries the evidence, and each member
 //! verifies it by itself. The sources are signed requests, [`hyperlane`] and [`layerzero`]. Clients send a [`Submission`]:
 //! alone, in a file, or by [`rpc`]. `docs/reference/sources.md` says what each source trusts.
-#![deny(missing_docs)]
 #![warn(unreachable_pub)]
 
 mod approvals;

@@ -61,7 +61,6 @@ pub struct Approval {
 /// signed request has one encoding.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct SignedRequest {
-    /// The request whose hash the approvers signed.
     pub request: Request,
     /// At most [`limits::APPROVALS`]. Only a [`crate::Verifier`] checks their signatures.
     pub approvals: Vec<Approval>,

@@ -58,7 +58,6 @@ impl Verifier {
         })
     }
 
-    /// The policy that this verifier applies.
     pub fn policy(&self) -> &PolicyFile {
         &self.policy
     }

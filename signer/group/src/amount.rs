@@ -5,7 +5,6 @@ use std::{fmt, str::FromStr};
 use borsh::{BorshDeserialize, BorshSerialize};
 use serde::{Deserialize, Serialize};
 
-/// Sompi in one KAS.
 pub const SOMPI_PER_KAS: u64 = 100_000_000;
 
 /// An amount in sompi. Displayed in KAS with up to eight decimals; written in files as integer sompi.
@@ -20,7 +19,6 @@ pub struct Sompi(pub u64);
 pub struct AmountError(String);
 
 impl Sompi {
-    /// No money at all.
     pub const ZERO: Self = Self(0);
 
     /// The sum, or `None` past 64 bits.

@@ -87,7 +87,6 @@ macro_rules! digest_type {
         pub struct $name(pub $crate::Digest);
 
         impl $name {
-            /// The hash with these bytes.
             pub const fn from_bytes(bytes: [u8; 32]) -> Self {
                 Self($crate::Digest(bytes))
             }

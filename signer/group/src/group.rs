@@ -200,7 +200,6 @@ impl Group {
         self.wallet.group_id()
     }
 
-    /// The network of the wallet's coins.
     pub fn network(&self) -> Network {
         self.wallet.network()
     }
@@ -245,7 +244,6 @@ impl Group {
         (0..self.wallet.threshold().members()).map(MemberIndex)
     }
 
-    /// The place of the member with this name.
     pub fn index_by_name(&self, name: &str) -> Option<MemberIndex> {
         self.indices().find(|i| self.members[usize::from(i.0)].name == name)
     }
@@ -255,7 +253,6 @@ impl Group {
         self.indices().find(|i| self.members[usize::from(i.0)].transport == transport)
     }
 
-    /// See [`ConfigDigest`].
     pub fn config_digest(&self) -> ConfigDigest {
         let transports: Vec<TransportId> = self.members.iter().map(|m| m.transport).collect();
         let mut bytes = borsh::to_vec(&(self.quorum, self.depths, self.dust, transports))

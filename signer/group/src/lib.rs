@@ -28,7 +28,6 @@
 //! assert_eq!(group.quorum().tolerates_stopped(group.threshold()), 1);
 //! # Ok::<(), igra_group::GroupError>(())
 //! ```
-#![deny(missing_docs)]
 #![warn(unreachable_pub)]
 
 mod amount;

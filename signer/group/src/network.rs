@@ -33,7 +33,6 @@ pub enum Network {
 pub struct UnknownNetwork(String);
 
 impl Network {
-    /// Every network.
     pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.first_chunk().unwrap();
 
     /// The network id as a Kaspa node reports it.
@@ -41,7 +40,6 @@ impl Network {
         self.into()
     }
 
-    /// The prefix of addresses on the network.
     pub fn address_prefix(self) -> Prefix {
         match self {
             Self::Mainnet => Prefix::Mainnet,

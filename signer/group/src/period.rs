@@ -30,7 +30,6 @@ impl Period {
         (1..=MAX_SECONDS).contains(&seconds).then_some(Self(seconds))
     }
 
-    /// The period's length in seconds.
     pub fn seconds(self) -> u64 {
         self.0
     }

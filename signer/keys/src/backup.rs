@@ -24,7 +24,6 @@ pub struct Backup {
     pub group: String,
     /// The member's name in the group.
     pub member: String,
-    /// The Kaspa network that the keys are for.
     pub network: Network,
     /// The public key of the signing key, in hex. [`Backup::open`] compares the secret with it.
     pub public_key: String,
@@ -50,7 +49,6 @@ pub struct Backup {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(deny_unknown_fields)]
 pub struct PublicWallet {
-    /// The group's Kaspa address.
     pub address: String,
     /// The number of signatures that a transaction needs.
     pub threshold: u8,
@@ -62,9 +60,7 @@ pub struct PublicWallet {
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize, Serialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Entry {
-    /// The member's name in the group.
     pub name: String,
-    /// The Kaspa network that the member's keys are for.
     pub network: Network,
     /// The member's key in the group's script, in hex.
     pub public_key: String,
@@ -116,21 +112,14 @@ pub enum BackupError {
     Write {
         /// The path of the backup, or of the temporary file that replaces it.
         file: PathBuf,
-        /// The error of the operating system.
         source: io::Error,
     },
     /// The file could not be read as UTF-8 text.
     #[error("could not read the key backup {}", file.display())]
-    Read {
-        /// The path of the backup.
-        file: PathBuf,
-        /// The error of the read.
-        source: io::Error,
-    },
+    Read { file: PathBuf, source: io::Error },
     /// The file is not YAML with the fields of a backup.
     #[error("{} is not a member's key backup{}", file.display(), place(.line))]
     Shape {
-        /// The path of the file.
         file: PathBuf,
         /// The line of the mistake, counted from 1. `None` if the parser names no place.
         line: Option<usize>,

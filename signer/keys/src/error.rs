@@ -6,23 +6,15 @@ use igra_group::Network;
 
 use crate::VaultError;
 
-/// An error in a key or its file.
 #[derive(Debug, thiserror::Error)]
 pub enum KeyError {
-    /// A key file could not be opened or read.
     #[error("could not read the key file {}", file.display())]
-    Read {
-        /// The path of the key file.
-        file: PathBuf,
-        /// The error of the operating system.
-        source: io::Error,
-    },
+    Read { file: PathBuf, source: io::Error },
     /// A new key file or its folder could not be made, written or synced.
     #[error("could not write the key file {}", file.display())]
     Write {
         /// The path of the key file, or of the folder.
         file: PathBuf,
-        /// The error of the operating system.
         source: io::Error,
     },
     /// A file is already at the path of a new key file. It is left as it is.
@@ -34,12 +26,7 @@ pub enum KeyError {
     Shape(PathBuf),
     /// A password file could not be read as UTF-8 text.
     #[error("could not read the password file {}", file.display())]
-    ReadPassword {
-        /// The path of the password file.
-        file: PathBuf,
-        /// The error of the read.
-        source: io::Error,
-    },
+    ReadPassword { file: PathBuf, source: io::Error },
     /// This key file is encrypted, and the caller gave no password.
     #[error("the key file {} is encrypted: specify its password with keys.passwordFile, or with \
          keyPasswordSecretRef in a SignerGroup", .0.display())]
@@ -72,7 +59,6 @@ pub enum KeyError {
         file: String,
         /// The network that the key file names.
         key: Network,
-        /// The network of the group.
         group: Network,
     },
     /// The key is valid, but the group has another one for this member.
@@ -87,12 +73,7 @@ pub enum KeyError {
     Wrapped(PathBuf),
     /// Vault did not unwrap a key file. A later attempt may succeed.
     #[error("could not unwrap the key file {}", file.display())]
-    Unwrap {
-        /// The path of the key file.
-        file: PathBuf,
-        /// The reason.
-        source: VaultError,
-    },
+    Unwrap { file: PathBuf, source: VaultError },
 }
 
 /// The file holds a valid key, but not this member's.

@@ -51,12 +51,7 @@ pub struct Seat {
 pub enum ImportError {
     /// The wallet's `keys.json` could not be read.
     #[error("could not read {}", file.display())]
-    Read {
-        /// The path that `--from-kaspawallet` names.
-        file: PathBuf,
-        /// The error of the operating system.
-        source: io::Error,
-    },
+    Read { file: PathBuf, source: io::Error },
     /// The file is not JSON of a known version, or one of its extended public keys is invalid.
     #[error("the file is not a kaspawallet keys.json of version 0 or 1")]
     Shape,

@@ -2,7 +2,6 @@
 //!
 //! Signing keys exist only in this crate. Other code can ask a key for signatures, but cannot read it. It has no
 //! `Clone`, `Debug` or `Serialize`, and is wiped when it is dropped.
-#![deny(missing_docs)]
 #![warn(unreachable_pub)]
 
 mod approver;

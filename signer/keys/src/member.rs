@@ -7,7 +7,6 @@ use igra_group::{Digest, MemberKey, Network, TransportId};
 
 use crate::{KeyError, Secret, SigningKey, TransportKey};
 
-/// Both secrets of a member.
 pub struct MemberSecrets {
     signing: Secret,
     transport: Secret,

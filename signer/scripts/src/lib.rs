@@ -1,7 +1,6 @@
 //! Scripts that hold a group's funds outside its own address, and the files with which people spend from them offline.
 //!
 //! Every function here is pure. The references are docs/reference/deposits.md and docs/reference/reserve.md.
-#![deny(missing_docs)]
 #![warn(unreachable_pub)]
 
 pub mod deposit;

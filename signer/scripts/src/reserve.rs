@@ -78,12 +78,10 @@ impl Reserve {
         Ok(reserve)
     }
 
-    /// The values from which the scripts are built.
     pub fn parameters(&self) -> &Parameters {
         &self.parameters
     }
 
-    /// The network of the addresses.
     pub fn network(&self) -> Network {
         self.parameters.network
     }
@@ -113,7 +111,6 @@ impl Reserve {
         &self.script
     }
 
-    /// The output script of the cold address.
     pub fn cold_script(&self) -> &Script {
         &self.cold_script
     }

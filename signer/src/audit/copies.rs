@@ -22,7 +22,6 @@ pub enum CopyError {
     /// The daily files could not be written. If both copies fail, this is the error that is returned.
     #[error(transparent)]
     Files(#[from] FilesError),
-    /// The copy on standard output failed.
     #[error(transparent)]
     Stdout(#[from] StdoutError),
 }

@@ -40,45 +40,27 @@ pub struct Files {
     next: u64,
 }
 
-/// Why lines could not be written.
 #[derive(Debug, thiserror::Error)]
 pub enum FilesError {
     /// The search for the last line failed, or the free disk space could not be measured.
     #[error("could not read the audit files in {}", dir.display())]
-    Read {
-        /// The folder of the daily files.
-        dir: PathBuf,
-        /// The error of the operating system.
-        source: io::Error,
-    },
+    Read { dir: PathBuf, source: io::Error },
     /// Today's file could not be made or opened.
     #[error("could not create an audit file in {}", dir.display())]
-    Open {
-        /// The folder of the daily files.
-        dir: PathBuf,
-        /// The error of the rolling appender.
-        source: InitError,
-    },
+    Open { dir: PathBuf, source: InitError },
     /// Lines could not be appended or synced. A part of a line may be in the file until the next call removes it.
     #[error("could not write to the audit file in {}", dir.display())]
-    Write {
-        /// The folder of the daily files.
-        dir: PathBuf,
-        /// The error of the operating system.
-        source: io::Error,
-    },
+    Write { dir: PathBuf, source: io::Error },
     /// The lines are on the disk, but the file that names the last one could not be replaced.
     #[error("could not write {}", file.display())]
     LastLine {
         /// The path of that file in the data folder.
         file: PathBuf,
-        /// The error of the operating system.
         source: io::Error,
     },
     /// The disk's remaining space is reserved for payments, so the entries wait in the database.
     #[error("{room} on the disk of {}: the remaining space is reserved, so no audit files are written", dir.display())]
     Room {
-        /// The folder of the daily files.
         dir: PathBuf,
         /// The size and the free space of its disk.
         room: Room,

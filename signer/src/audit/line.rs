@@ -32,7 +32,6 @@ pub struct Line {
     pub time: Option<String>,
     /// The name of the fact, or `unreadable`.
     pub fact: String,
-    /// The details of the fact.
     #[serde(flatten)]
     pub details: Map<String, Value>,
     /// The hash of the previous entry, or all zeros in the first one. None if the entry cannot be read.

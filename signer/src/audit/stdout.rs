@@ -22,7 +22,6 @@ pub struct Stdout<W = io::Stdout> {
     torn: bool,
 }
 
-/// Why lines could not be written.
 #[derive(Debug, thiserror::Error)]
 pub enum StdoutError {
     /// Writing to standard output failed. The next call repeats the whole page.

@@ -16,7 +16,6 @@ pub enum GossipError {
     Address {
         /// The address in `gossip.listen`.
         listen: SocketAddr,
-        /// The reason that iroh gives.
         source: InvalidSocketAddr,
     },
     /// The UDP socket could not be opened, for example because its port is in use.
@@ -24,7 +23,6 @@ pub enum GossipError {
     Bind {
         /// The address in `gossip.listen`.
         listen: SocketAddr,
-        /// The reason that iroh gives.
         source: BindError,
     },
 }

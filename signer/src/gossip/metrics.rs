@@ -31,7 +31,6 @@ pub(super) enum Dropped {
     Repeated,
     /// More messages than a member may send.
     RateLimited,
-    /// Its queue was full.
     QueueFull,
     /// The connection broke before it was sent.
     Unsent,

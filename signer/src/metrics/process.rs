@@ -28,7 +28,6 @@ pub struct ProcessGauges {
 #[derive(IntoStaticStr, VariantArray)]
 #[strum(serialize_all = "snake_case")]
 pub enum WatchedFile {
-    /// The file with the group's policy.
     Policy,
     /// The file with the hashes of the API's tokens.
     Tokens,

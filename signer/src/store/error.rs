@@ -10,25 +10,16 @@ const LOST_VOLUME: &str = "\
     on an empty volume (on Kubernetes, delete the member's PVC and then its pod). The signer pays again \
     after a quarantine. See \"A database is corrupt\" in the runbook";
 
-/// Why the database could not be opened, read, written or copied.
 #[derive(Debug, thiserror::Error)]
 #[derive(IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
 pub enum StoreError {
     /// The database's folder could not be made.
     #[error("could not create the directory {}", dir.display())]
-    Folder {
-        /// The folder of the database.
-        dir: PathBuf,
-        /// The error of the operating system.
-        source: std::io::Error,
-    },
+    Folder { dir: PathBuf, source: std::io::Error },
     /// RocksDB could not take the database's lock file.
     #[error("the database in {} is in use by another process: each signer needs its own database", dir.display())]
-    InUse {
-        /// The folder of the database.
-        dir: PathBuf,
-    },
+    InUse { dir: PathBuf },
     /// A reader found no database. Only opening for writing creates one.
     #[error("there is no database in {}", dir.display())]
     Missing {
@@ -37,22 +28,13 @@ pub enum StoreError {
     },
     /// The running signer changed the database's files each time a reader tried to open them.
     #[error("the signer is rewriting its database in {}: try again", dir.display())]
-    Busy {
-        /// The folder of the database.
-        dir: PathBuf,
-    },
+    Busy { dir: PathBuf },
     /// RocksDB did not open the database, and no other variant names the cause.
     #[error("could not open the database in {}", dir.display())]
-    Open {
-        /// The folder of the database.
-        dir: PathBuf,
-        /// The error of RocksDB.
-        source: rocksdb::Error,
-    },
+    Open { dir: PathBuf, source: rocksdb::Error },
     /// A file of the database is corrupt or gone. Another try does not help.
     #[error("the database in {} is damaged. {LOST_VOLUME}. Cause", dir.display())]
     Damaged {
-        /// The folder of the database.
         dir: PathBuf,
         /// The error of RocksDB, which describes the damage.
         source: rocksdb::Error,
@@ -61,7 +43,6 @@ pub enum StoreError {
     #[error("the database in {} has schema {found}, but this version supports only up to {known}: use a newer \
          version of igra-signer", dir.display())]
     NewerSchema {
-        /// The folder of the database.
         dir: PathBuf,
         /// The schema of the database.
         found: u32,
@@ -76,7 +57,6 @@ pub enum StoreError {
     )]
     #[strum(serialize = "other_store")]
     Other {
-        /// The folder of the database.
         dir: PathBuf,
         /// The name of the first property that differs, for the error's text.
         what: &'static str,
@@ -93,7 +73,6 @@ pub enum StoreError {
     )]
     #[strum(serialize = "other_terms")]
     Terms {
-        /// The folder of the database.
         dir: PathBuf,
         /// The name of the first setting that differs, as the configuration spells it.
         field: &'static str,
@@ -105,16 +84,12 @@ pub enum StoreError {
     /// The database's schema or identity is missing, or cannot be parsed.
     #[error("the database in {} does not record which member it belongs to. If this directory was the signer's \
          database, it is damaged. {LOST_VOLUME}", dir.display())]
-    Nameless {
-        /// The folder of the database.
-        dir: PathBuf,
-    },
+    Nameless { dir: PathBuf },
     /// The file that marks the database as a backup, or as one that has lost synced writes, could not be removed.
     #[error("could not remove the marker {}", file.display())]
     Marker {
         /// The path of the marker, in the database's folder.
         file: PathBuf,
-        /// The error of the operating system.
         source: std::io::Error,
     },
     /// A small file that tracks the database's synced writes could not be read, written or synced.
@@ -122,7 +97,6 @@ pub enum StoreError {
     Note {
         /// The path of that file, in the database's folder.
         file: PathBuf,
-        /// The error of the operating system.
         source: std::io::Error,
     },
     /// The folder for a backup exists already, is inside the database, or has no name.
@@ -137,10 +111,8 @@ pub enum StoreError {
     Copy {
         /// The folder of the backup.
         dir: PathBuf,
-        /// The cause of the failure.
         source: std::io::Error,
     },
-    /// RocksDB failed to read from the open database.
     #[error("could not read the database")]
     Read(#[source] rocksdb::Error),
     /// RocksDB failed to write or to sync. The data may or may not be on the disk.

@@ -30,7 +30,6 @@ pub struct Outpoint {
 pub struct Coin {
     /// The place where it was made. It identifies the coin.
     pub outpoint: Outpoint,
-    /// The amount.
     pub amount: Sompi,
     /// The script that says who may spend it.
     pub script: Script,
@@ -47,7 +46,6 @@ pub struct FeeRate(u64);
 /// The data that a signer's own node shows it.
 #[derive(Clone, Debug, Default, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct ChainView {
-    /// DAA score of the virtual block.
     pub virtual_daa: u64,
     /// Unspent outputs of the group.
     pub coins: BTreeMap<Outpoint, Coin>,

@@ -29,7 +29,6 @@ const PUSH_SIGNATURE_AND_KIND: u8 = 65;
 /// may have different scripts, but they always have the same id.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct SignedTransaction {
-    /// The proposal that was signed.
     pub proposal: Proposal,
     /// One script for each input, in the same order.
     pub signature_scripts: Vec<Vec<u8>>,
@@ -37,7 +36,6 @@ pub struct SignedTransaction {
     pub sig_ops: u8,
 }
 
-/// Why partials cannot be combined.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum CombineError {
     /// The proposal names a wallet that is not this group's.
@@ -120,7 +118,6 @@ fn with_all(
 }
 
 impl SignedTransaction {
-    /// Kaspa's transaction id.
     pub fn id(&self) -> TransactionId {
         self.proposal.transaction_id()
     }

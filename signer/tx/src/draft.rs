@@ -23,7 +23,6 @@ pub use error::{DraftError, TOO_MANY_COINS};
 // If a batch breaks a limit, at most so many coins are added to it. Beyond that, two transactions are cheaper.
 const MAX_EXTRA_COINS: usize = 2;
 
-/// The purpose of a draft.
 #[derive(Clone, Copy, Debug)]
 pub enum Purpose<'a> {
     /// 1 to 64 payments of distinct events.
@@ -47,11 +46,9 @@ pub enum Purpose<'a> {
 /// An order for a draft, with its limits.
 #[derive(Clone, Copy, Debug)]
 pub struct Draft<'a> {
-    /// The purpose of the transaction.
     pub purpose: Purpose<'a>,
     /// The tags that the payload carries for signers in quarantine.
     pub tags: &'a BTreeSet<Tag>,
-    /// The limits on its fee.
     pub limits: &'a FeeLimits,
     /// Coins that are spent only if there is no other way to share an input.
     pub avoid: &'a BTreeSet<Outpoint>,

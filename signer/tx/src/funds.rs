@@ -33,7 +33,6 @@ pub struct Funds {
 /// Immature UTXOs, which are not deep enough to be spent yet.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Young {
-    /// The sum of these UTXOs.
     pub sum: Sompi,
     /// The number of blocks until all of these UTXOs can be spent.
     pub blocks: u64,

@@ -85,7 +85,6 @@ pub fn output(output: &TransactionOutput) -> Output {
     Output { script: from_script_public_key(&output.script_public_key), amount: Sompi(output.value) }
 }
 
-/// The transaction id that a Kaspa hash stands for.
 pub fn from_hash(hash: Hash) -> TransactionId {
     TransactionId::from_bytes(hash.as_bytes())
 }

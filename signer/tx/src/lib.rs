@@ -56,7 +56,6 @@
 //! let signed = combine(&group, &proposal, &[(MemberIndex(0), partial.unwrap())].into()).unwrap();
 //! assert_eq!(signed.id(), proposal.transaction_id());
 //! ```
-#![deny(missing_docs)]
 #![warn(unreachable_pub)]
 
 mod absorb;

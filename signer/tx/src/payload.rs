@@ -25,7 +25,6 @@ const HEAD_BYTES: usize = MAGIC.len() + 3;
 /// The content of a payload.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize)]
 pub struct Link {
-    /// The purpose of the transaction.
     pub kind: ProposalKind,
     /// The events, in the order of the outputs that pay them.
     pub events: Vec<EventKey>,

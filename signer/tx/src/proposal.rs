@@ -26,22 +26,18 @@ pub const LEAST_CONSOLIDATED: usize = 8;
 /// The payment that a verified event asks for.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Payment {
-    /// The event that asks for it.
     pub event: EventKey,
     /// The hash of everything that the event says. It shows when members were told different things.
     pub payload: PayloadHash,
-    /// The recipient's script.
     pub recipient: Script,
     /// The amount that the recipient gets. The group pays the fee on top.
     pub amount: Sompi,
 }
 
-/// An output of a proposal.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Output {
     /// The script that says who may spend the output.
     pub script: Script,
-    /// The amount.
     pub amount: Sompi,
 }
 
@@ -50,7 +46,6 @@ pub struct Output {
 pub struct Proposal {
     /// The group whose coins it spends.
     pub group: GroupId,
-    /// The purpose of the transaction.
     pub kind: ProposalKind,
     /// The events in ascending order. Empty if the kind is internal.
     pub events: Vec<EventKey>,
@@ -63,7 +58,6 @@ pub struct Proposal {
     pub payload: Vec<u8>,
 }
 
-/// Why bytes are not a proposal.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum DecodeError {
     /// No member makes such a long one, so it is not even read.

@@ -12,7 +12,6 @@ use kaspa_consensus_core::tx::ScriptPublicKey;
 pub struct Script {
     /// Kaspa's version of the script language; 0 for every address.
     pub version: u16,
-    /// The opcodes and their data.
     pub bytes: Vec<u8>,
 }
 

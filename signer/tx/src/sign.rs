@@ -20,15 +20,12 @@ pub struct SigHash(pub [u8; 32]);
 /// One member's signatures over all inputs of a proposal.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Partial {
-    /// The proposal that was signed.
     pub proposal: ProposalId,
-    /// The member that signed.
     pub member: MemberIndex,
     /// One signature for each input, in the same order.
     pub signatures: Vec<Signature>,
 }
 
-/// Why a partial is not valid.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum PartialError {
     /// The proposal names a wallet that is not this group's.
@@ -45,7 +42,6 @@ pub enum PartialError {
     Count {
         /// Coins that the proposal spends.
         inputs: usize,
-        /// Signatures of the partial.
         signatures: usize,
     },
     /// The signature was not made with the member's key, or not for this transaction.

@@ -14,9 +14,7 @@ const MAX_PARENTS: usize = 1_024;
 /// A proposal that this signer approved for the same payment request, or is about to approve.
 #[derive(Clone, Copy, Debug)]
 pub struct Earlier<'a> {
-    /// The hash of the proposal.
     pub id: ProposalId,
-    /// The proposal itself.
     pub proposal: &'a Proposal,
     /// Whether the proposal can never become final, because another final transaction spent a UTXO that it needs.
     pub dead: bool,

@@ -125,7 +125,6 @@ pub struct Hello {
     pub config: ConfigDigest,
     /// The digest of the sender's policy, so that administrators notice when policies differ.
     pub policy: PolicyDigest,
-    /// The sender's software version.
     pub software: String,
     /// The sender's sweep tag, if it is in quarantine.
     pub tag: Option<[u8; 32]>,
@@ -152,10 +151,8 @@ pub struct Heard {
     pub sequence: u64,
 }
 
-/// The present view of the sender.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Status {
-    /// The view that the sender has reached.
     pub view: u64,
 }
 
@@ -171,7 +168,6 @@ pub struct Announce {
 /// A proposal by the proposer of a view.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Propose {
-    /// The view for which it is proposed.
     pub view: u64,
     /// The encoded proposal.
     pub proposal: Vec<u8>,
@@ -180,7 +176,6 @@ pub struct Propose {
 /// An approval: a durable commitment to sign a proposal. If quorum = threshold, it also carries the partial signature.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Approve {
-    /// The approved proposal.
     pub proposal: ProposalId,
     /// The requests that the proposal names, for a receiver that does not have the proposal.
     pub events: Vec<EventKey>,
@@ -197,7 +192,6 @@ pub struct Approve {
 /// Why the sender does not approve a proposal now.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Refuse {
-    /// The refused proposal.
     pub proposal: ProposalId,
     /// The view in which the sender checked the proposal.
     pub view: u64,
@@ -215,7 +209,6 @@ pub struct Refuse {
 /// A quorum's approvals of one proposal. The signature of this message counts as the sender's own approval.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Certificate {
-    /// The approved proposal.
     pub proposal: ProposalId,
     /// The other members' signed [`Approve`] messages, unchanged, so that the receiver can verify them.
     pub approvals: Vec<Vec<u8>>,
@@ -224,7 +217,6 @@ pub struct Certificate {
 /// A partial signature: the sender's signatures over all inputs of a proposal.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct PartialMessage {
-    /// The signed proposal.
     pub proposal: ProposalId,
     /// One signature for each input, in the order of the inputs.
     pub signatures: Vec<Signature>,
@@ -234,9 +226,7 @@ pub struct PartialMessage {
 /// data.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct FinalClaim {
-    /// The request that the report is about.
     pub event: EventKey,
-    /// The final transaction.
     pub transaction: TransactionId,
     /// The transaction's effect. Without it the report is only a hint. Added in version 2.
     #[borsh(serialize_with = "super::added::write", deserialize_with = "super::added::read")]
@@ -257,14 +247,12 @@ pub struct Ended {
 /// A report that a transaction is in the mempool of the sender's node. It only delays the receiver's own submission.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Hint {
-    /// The transaction that is in the mempool.
     pub transaction: TransactionId,
 }
 
 /// One page of the sender's open requests and their proposals, for the periodic sync.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Digest {
-    /// The sender's view.
     pub view: u64,
     /// The first event key that this page covers.
     pub from: EventKey,
@@ -279,7 +267,6 @@ pub struct Digest {
 /// One open request in a [`Digest`].
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Entry {
-    /// The request's event key.
     pub event: EventKey,
     /// The proposals that the sender knows for the request.
     pub proposals: Vec<KnownProposal>,
@@ -288,7 +275,6 @@ pub struct Entry {
 /// The parts of one proposal that the sender has. In the bit sets, the first member is the lowest bit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct KnownProposal {
-    /// The hash of the proposal.
     pub proposal: ProposalId,
     /// Whether the sender has the full proposal, and not only its hash.
     pub body: bool,
@@ -323,7 +309,6 @@ pub struct Ability {
     pub obstacle: u8,
 }
 
-/// The reason why a body cannot be read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Unread {
     /// The body is too short, or has an impossible value.
@@ -353,7 +338,6 @@ macro_rules! bodies {
                 match kind { $(MessageKind::$kind => read(bytes).map(Self::$kind)),* }
             }
 
-            /// The body's bytes.
             pub fn encode(&self) -> Vec<u8> {
                 match self { $(Self::$kind(body) => write(body)),* }
             }

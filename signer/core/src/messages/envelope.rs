@@ -14,7 +14,6 @@ use crate::rules::{Rules, Strict};
 pub const MAX_ENVELOPE_BYTES: usize = 60_000;
 /// Maximum size of a body, so that its signed message stays within [`MAX_ENVELOPE_BYTES`].
 pub const MAX_BODY_BYTES: usize = MAX_ENVELOPE_BYTES - HEADER_BYTES - SIGNATURE_BYTES;
-/// The version of the envelope.
 pub const VERSION: u8 = 1;
 const SEAL_TAG: &[u8] = b"igra.dev 2026 sealed message v1";
 // Version, network, group, member, epoch, sequence, kind, body length.
@@ -26,7 +25,6 @@ pub(super) const SIGNATURE_BYTES: usize = 64;
 pub struct Header {
     /// The same keys may have a group on more than one network.
     pub network: Network,
-    /// The group that the message is for.
     pub group: GroupId,
     /// The member that signs the message.
     pub member: MemberIndex,
@@ -34,7 +32,6 @@ pub struct Header {
     pub epoch: u64,
     /// Grows by one with each message of an epoch, so that no message counts twice.
     pub sequence: u64,
-    /// The kind of the body.
     pub kind: MessageKind,
 }
 
@@ -47,7 +44,6 @@ pub struct Opened {
     pub body: Vec<u8>,
 }
 
-/// A body that is too large for a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("a body of {0} bytes is above the limit of {MAX_BODY_BYTES}")]
 pub struct TooLarge(pub usize);

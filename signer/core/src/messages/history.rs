@@ -62,7 +62,6 @@ pub struct PaidHistory {
 /// A page of history whose interval may contain a mark.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct MarkedHistory {
-    /// The page.
     pub history: PaidHistory,
     /// The DAA score of the last mark that the sender has seen, or the end of its own last gap if that is later.
     pub last_mark: u64,
@@ -71,11 +70,9 @@ pub struct MarkedHistory {
 /// A final payment, as far as spending limits need it.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct PastPayment {
-    /// The paid request.
     pub event: EventKey,
     /// The amount that the recipient got.
     pub amount: Sompi,
-    /// The script of the recipient's address.
     pub recipient: Script,
     /// The request's source. Empty if the sender does not know it.
     pub source: SourceName,

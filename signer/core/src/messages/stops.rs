@@ -29,7 +29,6 @@ pub struct AskStops {
 pub struct StopsMessage {
     /// The query to which this page responds, if there was one. An empty page is the last one.
     pub asked: Option<AskStops>,
-    /// The entries of the page.
     pub stops: Vec<NamedStop>,
 }
 
@@ -47,7 +46,6 @@ pub struct RequestStopsMessage {
 pub enum NamedStop {
     /// The cancel of a request that no final transaction has paid or voided yet.
     Cancel {
-        /// The cancelled request.
         event: EventKey,
         /// Who cancelled the request, and why.
         by: String,

@@ -21,7 +21,6 @@ use crate::{
     },
 };
 
-/// One entry of the audit log.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct AuditEntry<'a> {
     /// Entries are counted from 1.
@@ -30,7 +29,6 @@ pub struct AuditEntry<'a> {
     pub before: AuditHash,
     /// When the entry was written, by this signer's clock.
     pub utc: UnixSeconds,
-    /// The fact that it records.
     pub fact: AuditFact<'a>,
 }
 
@@ -61,7 +59,6 @@ pub enum AuditFact<'a> {
     Refused {
         /// The event with its evidence.
         event: Cow<'a, VerifiedEvent>,
-        /// The rule that forbids the payment.
         denial: Cow<'a, Denial>,
     },
     /// This signer approved a proposal, and so promised to sign it.
@@ -70,7 +67,6 @@ pub enum AuditFact<'a> {
         kind: ProposalKind,
         /// The events that the transaction pays or voids. None if it only moves UTXOs of the group.
         events: Cow<'a, [EventKey]>,
-        /// The hash of the proposal.
         proposal: ProposalId,
         /// The promise number: each signer's own counter of its approvals.
         promise: u64,
@@ -78,24 +74,18 @@ pub enum AuditFact<'a> {
         signed: bool,
     },
     /// This signer signed a proposal that it had approved before.
-    Signed {
-        /// The hash of the proposal.
-        proposal: ProposalId,
-    },
+    Signed { proposal: ProposalId },
     /// Enough members have signed: the transaction is complete.
     Assembled {
         /// The events that the transaction pays or voids.
         events: Cow<'a, [EventKey]>,
-        /// The hash of the proposal that the members signed.
         proposal: ProposalId,
-        /// Its id on the chain.
         transaction: TransactionId,
     },
     /// The chain accepted a transaction of the group.
     Accepted {
         /// The events that the transaction pays or voids.
         events: Cow<'a, [EventKey]>,
-        /// Its id on the chain.
         transaction: TransactionId,
         /// The DAA score of the block that accepted it.
         daa_score: u64,
@@ -104,7 +94,6 @@ pub enum AuditFact<'a> {
     TakenBack {
         /// The events that are open again.
         events: Cow<'a, [EventKey]>,
-        /// Its id on the chain.
         transaction: TransactionId,
     },
     /// A transaction is final: its events are paid, or void.
@@ -113,14 +102,12 @@ pub enum AuditFact<'a> {
         kind: Option<ProposalKind>,
         /// The events that ended with it.
         events: Cow<'a, [EventKey]>,
-        /// Its id on the chain.
         transaction: TransactionId,
     },
     /// An event was closed: it was not paid, and nobody approved anything for it.
     Closed {
         /// The event, which this signer no longer follows.
         event: EventKey,
-        /// The rule or the reason that forbids the payment.
         denial: Cow<'a, Denial>,
     },
     /// Somebody paid the group.
@@ -132,7 +119,6 @@ pub enum AuditFact<'a> {
     },
     /// An administrator asked that the event is never paid.
     Cancelled {
-        /// The event that must not be paid.
         event: EventKey,
         /// The name of the administrator, as the request gave it.
         by: Cow<'a, str>,
@@ -160,7 +146,6 @@ pub enum AuditFact<'a> {
     PredecessorMoved,
     /// Another member's audit log lost or changed entries.
     LogCut {
-        /// The member whose log it is.
         member: MemberIndex,
         /// The number of the newest entry that the member reported before.
         had: u64,
@@ -176,7 +161,6 @@ pub enum AuditFact<'a> {
     },
     /// On one day, this signer's API refused more events of a source than the log keeps.
     RefusedMore {
-        /// The source that asked for the payments.
         source: SourceName,
         /// The beginning of the day, in UTC.
         day: UnixSeconds,
@@ -241,7 +225,6 @@ impl AuditEntry<'_> {
         encode(self)
     }
 
-    /// The key of an entry in its family.
     pub fn key(number: u64) -> [u8; 8] {
         number.to_be_bytes()
     }

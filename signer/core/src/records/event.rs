@@ -66,9 +66,7 @@ pub(crate) struct Closed {
 /// An event that was refused when a client sent it, and why.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct RefusedEvent {
-    /// The event's key.
     pub event: EventKey,
-    /// The reason for the refusal.
     pub denial: Denial,
     /// When the event arrived.
     pub utc: UnixSeconds,

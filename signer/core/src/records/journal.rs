@@ -9,11 +9,9 @@ use super::row::{Family, RecordError};
 /// If a read fails, the implementation must end the process. An empty result would mean that the row does not exist,
 /// and an event could be paid twice.
 pub trait Journal: fmt::Debug + Send + Sync {
-    /// The value under a key.
     fn get(&self, family: Family, key: &[u8]) -> Option<Vec<u8>>;
     /// Keys and values in ascending order, from the given key on.
     fn rows_from(&self, family: Family, key: &[u8], limit: usize) -> Vec<(Vec<u8>, Vec<u8>)>;
-    /// The highest key of a column family.
     fn last_key(&self, family: Family) -> Option<Vec<u8>>;
     /// The approximate number of rows.
     fn count(&self, family: Family) -> u64;

@@ -47,7 +47,6 @@ pub struct Equivocation {
     pub envelope: [Option<String>; 2],
 }
 
-/// Whether a proposal spends one of these UTXOs.
 pub(crate) fn spends_any(proposal: &Proposal, coins: &[Outpoint]) -> bool {
     proposal.inputs.iter().any(|coin| coins.contains(&coin.outpoint))
 }

@@ -51,7 +51,6 @@ pub enum Family {
 /// One change of the database.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Row {
-    /// The column family of the row.
     pub family: Family,
     /// The row's key in its column family. Rows are read in the order of their keys.
     pub key: Vec<u8>,
@@ -61,13 +60,11 @@ pub struct Row {
     pub promise: bool,
 }
 
-/// Why rows cannot be read as records.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RecordError {
     /// A newer version wrote the row. This version must not continue, because it could overlook signing records.
     #[error("a record in {family} under {key} was written by a newer version ({version})")]
     Newer {
-        /// The family of the row.
         family: Family,
         /// Its key in hex.
         key: String,
@@ -77,7 +74,6 @@ pub enum RecordError {
     /// The disk failed, or the database was changed from outside.
     #[error("a record in {family} under {key} cannot be read")]
     Damaged {
-        /// The family of the row.
         family: Family,
         /// Its key in hex.
         key: String,

@@ -2,7 +2,6 @@
 
 use crate::prelude::*;
 
-/// A flaw in an audit log.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum AuditFlaw {
     /// The content of the entry with this number is not what the signer wrote.

@@ -36,7 +36,6 @@ pub enum Forecast {
     },
     /// The request would be stored, and wait until this signer may approve payments.
     NotReady {
-        /// The reason why this signer may not approve payments.
         code: RefusalCode,
         /// The reason in words.
         why: String,

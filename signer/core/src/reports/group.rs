@@ -11,14 +11,10 @@ use super::{
 };
 use crate::{coordinator::Coordinator, prelude::*};
 
-/// The group as this signer sees it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct GroupView {
-    /// The group's id.
     pub group: GroupId,
-    /// The address of the group.
     pub address: String,
-    /// The member that this signer is.
     pub me: MemberIndex,
     /// m, the signatures that a transaction needs.
     pub threshold: u8,
@@ -60,7 +56,6 @@ pub struct GroupView {
     pub final_events: u64,
     /// Whether this signer is halted, so that it signs no payment.
     pub stopped: bool,
-    /// The cause of the halt.
     pub halt: Option<Halt>,
     /// The alarms, commands and holds that the halt consists of, the oldest first.
     pub halt_stops: Vec<Stop>,
@@ -88,7 +83,6 @@ pub struct GroupView {
     pub administrators: BTreeSet<String>,
     /// The address of each named recipient.
     pub recipient_names: BTreeMap<String, String>,
-    /// The state of this signer's payment history.
     pub history: HistoryView,
 }
 
@@ -97,7 +91,6 @@ pub struct GroupView {
 pub struct MemberView {
     /// The member's position in the multisig script.
     pub index: MemberIndex,
-    /// The member's name in the configuration.
     pub name: String,
     /// Whether a stream to the member is open. For this signer itself this is always true.
     pub up: bool,
@@ -111,7 +104,6 @@ pub struct MemberView {
     pub config: Option<ConfigDigest>,
     /// The policy digest that the member reported.
     pub policy: Option<PolicyDigest>,
-    /// The member's software version.
     pub software: Option<String>,
     /// When this signer last heard from the member. None if it has not since it started.
     pub last_heard: Option<UnixSeconds>,
@@ -225,7 +217,6 @@ impl<R: Rules> Coordinator<R> {
         }
     }
 
-    /// The halt of this signer, if it is halted.
     pub fn halted(&self) -> Option<&Halt> {
         self.readiness.halt.as_ref()
     }

@@ -18,7 +18,6 @@ pub struct FinalCoins {
 pub struct StoredTransaction {
     /// The DAA score of the block that accepted the transaction.
     pub daa_score: u64,
-    /// Whether the transaction is final.
     pub is_final: bool,
     /// All inputs of the transaction, if one of them is a UTXO of the group.
     pub spends: Vec<Outpoint>,

@@ -31,7 +31,6 @@ pub enum OpenState {
 /// The open requests in one state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct OpenEvents {
-    /// How many requests are in this state.
     pub count: usize,
     /// When the oldest of them was first seen.
     pub oldest: UnixSeconds,

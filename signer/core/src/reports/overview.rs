@@ -11,7 +11,6 @@ const MAX_LISTED: usize = 50;
 /// The group and its payments at a glance.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Overview {
-    /// The group's funds and members, as this signer sees them.
     pub group: GroupView,
     /// Requests that wait for a transaction, the oldest first, by [`OpenState`]: stuck, lacking funds, held, in
     /// progress.
@@ -37,7 +36,6 @@ pub struct Excerpt {
 }
 
 impl<R: Rules> Coordinator<R> {
-    /// See [`Overview`].
     pub fn overview(&self) -> Overview {
         let mut waiting: [Vec<(UnixSeconds, EventKey)>; 4] = Default::default();
         let [stuck, lacking, held, in_progress] = &mut waiting;

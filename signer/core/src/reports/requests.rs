@@ -15,7 +15,6 @@ use crate::{
 pub struct SessionView {
     /// The request's event key. Clients get it when they send the request.
     pub event: EventKey,
-    /// The request's state.
     pub state: SessionState,
     /// The request's source. None for a request that is final or closed, or that only the chain shows.
     pub source: Option<SourceName>,

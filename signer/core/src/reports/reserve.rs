@@ -38,7 +38,6 @@ pub struct Demand {
 }
 
 impl<R: Rules> Coordinator<R> {
-    /// See [`ReserveView`].
     pub fn reserve(&self) -> ReserveView {
         let newest = &self.policy.rules;
         let is_trusted = self.policy.previous.is_some() || !self.readiness.awaits_policy();

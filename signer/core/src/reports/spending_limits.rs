@@ -30,10 +30,8 @@ pub struct BudgetView {
     pub frees_at: Option<UnixSeconds>,
 }
 
-/// The payments that count against a spending limit.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum BudgetOf {
-    /// All payments of the group.
     Group,
     /// The payments that this source asked for.
     Source(SourceName),

@@ -29,9 +29,7 @@ pub struct UtxoSummary {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct UtxoClassView {
-    /// The number of UTXOs.
     pub count: usize,
-    /// The sum of their amounts.
     pub sum: Sompi,
     /// After so many seconds all of them can be spent.
     pub wait_seconds: u64,

@@ -17,7 +17,6 @@ pub enum Alarm {
         member.0
     )]
     Equivocation {
-        /// The member.
         member: MemberIndex,
         /// The promise number of both approvals.
         promise: u64,
@@ -45,16 +44,10 @@ pub enum Alarm {
     },
     /// The signing key produced a partial signature that does not verify.
     #[error("this member's partial signature for proposal {proposal} is invalid: {reason}")]
-    OwnPartialBad {
-        /// The proposal that was signed.
-        proposal: ProposalId,
-        /// The reason why the signature does not verify.
-        reason: String,
-    },
+    OwnPartialBad { proposal: ProposalId, reason: String },
     /// The signing key could not sign. It is not the member's key, or the proposal cannot be signed at all.
     #[error("this member's key could not sign proposal {proposal}: {reason}")]
     SignFailed {
-        /// The proposal that should have been signed.
         proposal: ProposalId,
         /// The error, for people.
         reason: String,
@@ -65,28 +58,19 @@ pub enum Alarm {
          transaction: {reason}"
     )]
     CombineFailed {
-        /// The proposal that was signed.
         proposal: ProposalId,
         /// The error of the script engine.
         reason: String,
     },
     /// A second final transaction pays or voids the same request.
     #[error("the transactions {first} and {second} are both final for the request with event key {event}")]
-    PaidTwice {
-        /// The request that was paid twice.
-        event: EventKey,
-        /// The transaction that was final first.
-        first: TransactionId,
-        /// The transaction that was final second.
-        second: TransactionId,
-    },
+    PaidTwice { event: EventKey, first: TransactionId, second: TransactionId },
     /// Another member's audit log lacks entries that it had before.
     #[error(
         "the audit log of member {} was truncated or altered: it had entry {had}, and now ends at entry {has}",
         member.0
     )]
     LogCut {
-        /// The member whose log it is.
         member: MemberIndex,
         /// The newest entry that the log had before.
         had: u64,

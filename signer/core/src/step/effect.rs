@@ -24,7 +24,6 @@ pub struct Step {
 pub enum Effect {
     /// Sign the message with [`crate::messages::sign_message`] under this epoch and sequence, and send it.
     Send {
-        /// The recipient.
         to: To,
         /// The kind, for the header.
         kind: MessageKind,
@@ -32,24 +31,17 @@ pub enum Effect {
         epoch: u64,
         /// The sequence, for the header.
         sequence: u64,
-        /// The encoded message.
         body: Vec<u8>,
     },
     /// Forward another member's signed message unchanged.
     Relay {
-        /// The recipient.
         to: To,
         /// The message with its signature.
         envelope: Vec<u8>,
     },
     /// Have the source's verifier check evidence, and return `Verified` or `VerifyFailed`. This effect sends nothing,
     /// so it may run before the writes are committed.
-    Verify {
-        /// The member that sent the evidence.
-        from: MemberIndex,
-        /// The evidence to verify.
-        evidence: Evidence,
-    },
+    Verify { from: MemberIndex, evidence: Evidence },
     /// Sign every input of a proposal, and return `Signed` or `SignFailed`. No signature is sent before it is durable.
     Sign {
         /// A proposal that passed all checks.
@@ -57,14 +49,12 @@ pub enum Effect {
     },
     /// Submit a transaction to this member's Kaspa node, and return `Submitted`.
     Submit {
-        /// The transaction with its signatures.
         transaction: SignedTransaction,
         /// Whether this is a fee bump (RBF): the node must drop a conflicting transaction with a lower fee.
         replaces: bool,
     },
     /// Resubmit a previously accepted transaction to this member's Kaspa node.
     SubmitRaw {
-        /// The transaction's id.
         transaction: TransactionId,
         /// The transaction, in the encoding in which the caller reported it.
         body: Vec<u8>,
@@ -75,12 +65,10 @@ pub enum Effect {
     Note(Note),
 }
 
-/// The recipients of a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum To {
     /// Every other member.
     All,
-    /// One member.
     Member(MemberIndex),
 }
 

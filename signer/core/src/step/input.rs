@@ -25,16 +25,13 @@ pub enum Input {
     Event(VerifiedEvent),
     /// The result of [`crate::Effect::Verify`].
     Verified {
-        /// The member that sent the evidence.
         from: MemberIndex,
         /// The request that the evidence proves.
         event: VerifiedEvent,
     },
     /// The result of [`crate::Effect::Verify`] if the evidence failed verification.
     VerifyFailed {
-        /// The member that sent the evidence.
         from: MemberIndex,
-        /// The evidence.
         evidence: Evidence,
         /// The error code that the API would return for this evidence.
         code: String,
@@ -51,7 +48,6 @@ pub enum Input {
     Signed(Partial),
     /// The result of [`crate::Effect::Sign`] if the key could not sign.
     SignFailed {
-        /// The proposal.
         proposal: ProposalId,
         /// The error, for people.
         reason: String,
@@ -63,12 +59,7 @@ pub enum Input {
     /// This member's Kaspa node does not respond. Nothing is approved until it does.
     NodeDown,
     /// The result of [`crate::Effect::Submit`].
-    Submitted {
-        /// The transaction.
-        transaction: TransactionId,
-        /// The node's response.
-        outcome: SubmitOutcome,
-    },
+    Submitted { transaction: TransactionId, outcome: SubmitOutcome },
     /// The policy has changed. Earlier approvals stay binding.
     Policy(Policy),
     /// An administrator cancels a request, so that it is never paid.
@@ -94,14 +85,12 @@ pub enum Input {
     },
     /// An administrator declares the predecessor's imported payment history complete up to a DAA score.
     PredecessorKnown {
-        /// The DAA score.
         through: u64,
         /// The administrator's reason, which is never deleted.
         reason: String,
     },
     /// An administrator declares this group's imported payment history complete up to a DAA score.
     HistoryKnown {
-        /// The DAA score.
         through: u64,
         /// The administrator's reason, which is never deleted.
         reason: String,
@@ -171,7 +160,6 @@ pub enum Input {
     SourceNames(Vec<SourceName>),
     /// A policy whose signatures the caller has verified. From then on this signer ignores [`Input::Policy`].
     SignedPolicy {
-        /// The owners, and the text that they signed.
         signature: crate::values::PolicySignature,
         /// The text with the signatures. [`Records::signed_policy`](crate::Records::signed_policy) returns it.
         file: String,
@@ -235,14 +223,12 @@ pub enum Input {
     },
     /// The time of the newest block, from a synced Kaspa node.
     BlockTime {
-        /// The block's timestamp.
         made: crate::values::UnixSeconds,
         /// A wall clock that is further from the time of the chain counts as wrong, and is not used.
         tolerance_seconds: u64,
     },
     /// An administrator vouches that a veto or freeze from a backup was signed with a guardian's former key.
     SavedStop {
-        /// The veto or freeze.
         ruling: crate::values::Ruling,
         /// The guardian's name.
         by: String,

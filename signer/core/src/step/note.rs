@@ -13,34 +13,27 @@ use crate::values::{
 pub enum Note {
     /// A payment request was verified and stored.
     EventTaken {
-        /// The request.
         event: EventKey,
-        /// The source that asked for the payment.
         source: SourceName,
-        /// The amount of the payment.
         amount: Sompi,
         /// The member that sent the request. None if a client sent it to this signer.
         from: Option<MemberIndex>,
     },
     /// The policy forbids a payment.
     EventDenied {
-        /// The request.
         event: EventKey,
-        /// The rule that forbids the payment.
         denial: Denial,
         /// The full request, if this signer's API rejected it for the first time. It is stored nowhere else.
         refused: Option<Box<VerifiedEvent>>,
     },
     /// A payment is held, for example by a spending limit.
     EventHeld {
-        /// The request.
         event: EventKey,
         /// The rule that holds the payment.
         denial: Denial,
     },
     /// Another member sent evidence that failed verification here.
     EvidenceRejected {
-        /// The other member.
         from: MemberIndex,
         /// The source that the evidence should come from.
         source: SourceName,
@@ -49,13 +42,10 @@ pub enum Note {
     },
     /// This signer was the proposer, and proposed a transaction to the others.
     Proposed {
-        /// The purpose of the transaction.
         kind: ProposalKind,
         /// The requests that the transaction pays or voids.
         events: Vec<EventKey>,
-        /// The hash of the proposal.
         proposal: ProposalId,
-        /// The view in which it was proposed.
         view: u64,
     },
     /// This signer was the proposer, and could not build a transaction.
@@ -67,7 +57,6 @@ pub enum Note {
     },
     /// This signer does not approve a proposal now.
     Refused {
-        /// The hash of the proposal.
         proposal: ProposalId,
         /// The reason, for programs.
         code: RefusalCode,
@@ -78,9 +67,7 @@ pub enum Note {
     },
     /// Another member does not approve a proposal now.
     PeerRefused {
-        /// The other member.
         from: MemberIndex,
-        /// The hash of the proposal.
         proposal: ProposalId,
         /// The reason, for programs.
         code: RefusalCode,
@@ -89,53 +76,41 @@ pub enum Note {
     },
     /// This signer approved a proposal, and so committed to signing it.
     Approved {
-        /// The purpose of the transaction.
         kind: ProposalKind,
         /// The requests that the transaction pays or voids.
         events: Vec<EventKey>,
-        /// The hash of the proposal.
         proposal: ProposalId,
         /// The approval's sequence number at this signer.
         promise: u64,
     },
-    /// Another member approved a proposal.
     PeerApproved {
-        /// The other member.
         from: MemberIndex,
-        /// The hash of the proposal.
         proposal: ProposalId,
     },
     /// Enough members approved a proposal, so they may sign it.
     Certified {
-        /// The hash of the proposal.
         proposal: ProposalId,
     },
     /// This signer signed a proposal.
     PartialMade {
-        /// The hash of the proposal.
         proposal: ProposalId,
     },
     /// Enough members signed, so the transaction is complete.
     Assembled {
         /// The requests that the transaction pays or voids.
         events: Vec<EventKey>,
-        /// The hash of the proposal.
         proposal: ProposalId,
-        /// The transaction's id on the chain.
         transaction: TransactionId,
     },
     /// This signer submitted a transaction to its node.
     Submitted {
-        /// The transaction.
         transaction: TransactionId,
-        /// The node's response.
         outcome: SubmitOutcome,
     },
     /// The chain accepted a transaction. It can still be undone.
     Accepted {
         /// The requests that the transaction pays or voids.
         events: Vec<EventKey>,
-        /// The transaction.
         transaction: TransactionId,
         /// DAA score of the block that accepted it.
         daa_score: u64,
@@ -144,68 +119,54 @@ pub enum Note {
     Reorganised {
         /// The requests that the transaction paid or voided.
         events: Vec<EventKey>,
-        /// The transaction.
         transaction: TransactionId,
     },
     /// A transaction has enough confirmations to be reported to clients.
     Settled {
         /// The requests that the transaction pays or voids.
         events: Vec<EventKey>,
-        /// The transaction.
         transaction: TransactionId,
     },
     /// A transaction is final: no reorganisation is expected to undo it.
     Final {
         /// The requests that the transaction paid or voided.
         events: Vec<EventKey>,
-        /// The transaction.
         transaction: TransactionId,
     },
     /// The group received a deposit.
     Deposited {
-        /// The deposit's transaction.
         transaction: TransactionId,
-        /// The deposited amount.
         amount: Sompi,
     },
     /// A proposal is dead. The chain can never accept it, so it binds no member any more.
     Dead {
-        /// The hash of the proposal.
         proposal: ProposalId,
         /// The final transaction that spent a UTXO on which the proposal depends.
         by: TransactionId,
     },
     /// A known request arrived with another payload, at this signer's API or from a member. The first payload stays.
     Replayed {
-        /// The request.
         event: EventKey,
         /// The member that sent the other payload. None if a client sent it to this signer.
         from: Option<MemberIndex>,
     },
     /// A request was cancelled, so that it is never paid.
     Cancelled {
-        /// The request.
         event: EventKey,
         /// The name of the administrator.
         by: String,
     },
     /// The deadline of a request passed before this signer approved it.
     Expired {
-        /// The request.
         event: EventKey,
     },
     /// A request without approvals was closed: only a short record of it remains.
     Closed {
-        /// The request.
         event: EventKey,
-        /// The reason why it was closed.
         denial: Denial,
     },
-    /// The view changed.
     ViewMoved {
-        /// The number of the view.
         view: u64,
-        /// The member that proposes in it.
         proposer: MemberIndex,
     },
     /// Another policy is in force here.
@@ -220,12 +181,10 @@ pub enum Note {
     },
     /// The database may have lost signing records. Until the wallet is swept, this signer approves only sweeps.
     Quarantined {
-        /// The reason for the quarantine.
         cause: QuarantineCause,
     },
     /// A sweep tag was generated. No forgotten approval can spend the outputs of a transaction that carries it.
     TagDrawn {
-        /// The tag.
         tag: Tag,
     },
     /// The requests that were paid or voided during a gap in this member's payment history are now known.

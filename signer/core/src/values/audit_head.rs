@@ -30,7 +30,6 @@ impl AuditHash {
 }
 
 impl AuditHead {
-    /// The head of a log without entries.
     pub const EMPTY: Self = Self { number: 0, hash: AuditHash::from_bytes([0; 32]) };
 }
 

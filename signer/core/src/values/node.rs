@@ -35,9 +35,7 @@ pub struct ChainUpdate {
 /// A chain block that accepted transactions that concern the group or its predecessor.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct AcceptedBlock {
-    /// The block's hash.
     pub block: BlockId,
-    /// The DAA score of the block.
     pub daa_score: u64,
     /// Only the transactions that concern the group.
     pub transactions: Vec<AcceptedTransaction>,
@@ -46,7 +44,6 @@ pub struct AcceptedBlock {
 /// An accepted transaction that spends a UTXO of the group or of its predecessor, or pays to either.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct AcceptedTransaction {
-    /// The id on the chain.
     pub id: TransactionId,
     /// All UTXOs that the transaction spends, whether or not they are the group's.
     pub spends: Vec<Outpoint>,
@@ -71,7 +68,6 @@ pub struct AcceptedTransaction {
 pub struct WalletUpdate {
     /// DAA score of the node's virtual block at that moment.
     pub virtual_daa: u64,
-    /// The group's UTXOs.
     pub coins: Vec<Coin>,
     /// All UTXOs of the group's predecessor.
     pub predecessor: Vec<Coin>,

@@ -39,7 +39,6 @@ digest_type!(
 /// records: see `records/versions.rs`. A new rule in [`Restrictions`] does not.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Policy {
-    /// The smallest payment.
     pub amount_min: Sompi,
     /// The largest payment. If it is none, only the spending limits restrict the amount.
     pub amount_max: Option<Sompi>,
@@ -49,7 +48,6 @@ pub struct Policy {
     pub allow: BTreeSet<Script>,
     /// The sources whose requests may be paid. Requests from any other source are denied.
     pub sources: BTreeMap<SourceName, SourceRules>,
-    /// Limits on the fee of a transaction.
     pub fee: FeeLimits,
     /// How payments share transactions.
     pub batch: BatchRules,
@@ -114,7 +112,6 @@ pub struct InternalRules {
     pub fees: FeeWindow,
 }
 
-/// The conditions for a consolidation.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Consolidate {
     /// The least number of spendable UTXOs for a consolidation.
@@ -128,7 +125,6 @@ pub struct Consolidate {
 pub struct FeeWindow {
     /// The highest sum of these fees within the window.
     pub max: Sompi,
-    /// The length of the window in seconds.
     pub seconds: u64,
 }
 
@@ -164,7 +160,6 @@ pub struct ExitRules {
     pub wait: Millis,
 }
 
-/// Rules for the requests of one source.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct SourceRules {
     /// How long after a request was first seen it may still get its first approval, in seconds.
@@ -184,22 +179,16 @@ pub struct Volume {
     pub scope: VolumeScope,
 }
 
-/// The time window of a spending limit ([`Volume`]).
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub enum VolumeWindow {
     /// A sliding window that ends now.
-    Rolling {
-        /// The length of the window in seconds.
-        seconds: u64,
-    },
+    Rolling { seconds: u64 },
     /// Since midnight, UTC.
     UtcDay,
 }
 
-/// Which payments count against a spending limit ([`Volume`]).
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub enum VolumeScope {
-    /// All payments of the group.
     Group,
     /// The payments that this source asked for.
     Source(SourceName),
@@ -208,7 +197,6 @@ pub enum VolumeScope {
 }
 
 impl Policy {
-    /// See [`PolicyDigest`].
     pub fn digest(&self) -> PolicyDigest {
         let mut bytes = borsh::to_vec(self).expect("a vector takes all bytes");
         // A policy that uses no newer field keeps its digest, for old audit entries and for members of 0.4.
@@ -277,7 +265,6 @@ impl fmt::Display for Volume {
 }
 
 impl Volume {
-    /// Whether this spending limit applies to the request.
     pub(crate) fn applies_to(&self, event: &VerifiedEvent) -> bool {
         match &self.scope {
             VolumeScope::Group | VolumeScope::Destination => true,

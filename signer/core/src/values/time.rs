@@ -25,7 +25,6 @@ pub struct Now {
     pub utc: UnixSeconds,
 }
 
-/// The timeouts and intervals of a coordinator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Timing {
     /// How long a request may wait in its first view, before the next member becomes the proposer.

@@ -20,7 +20,6 @@ pub struct Leaf {
     pub tree_hook: HexBytes<32>,
     /// The number of messages that the tree had before. It need not be the message's nonce.
     pub index: u32,
-    /// The message's id.
     pub id: HexBytes<32>,
 }
 

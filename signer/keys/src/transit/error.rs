@@ -7,23 +7,13 @@ use std::{error::Error, io, path::PathBuf};
 pub enum VaultError {
     /// A field of the settings is malformed.
     #[error("the Vault setting {field} {what}")]
-    Setting {
-        /// The name of the field.
-        field: String,
-        /// What is wrong with it.
-        what: String,
-    },
+    Setting { field: String, what: String },
     /// The operating system or the TLS library failed before anything was sent.
     #[error("could not create the client for Vault")]
     Client(#[source] Box<dyn Error + Send + Sync>),
     /// The file with the service account token could not be read.
     #[error("could not read the service account token {}", file.display())]
-    TokenFile {
-        /// The path of the file.
-        file: PathBuf,
-        /// The error of the read.
-        source: io::Error,
-    },
+    TokenFile { file: PathBuf, source: io::Error },
     /// The service account token is no JWT for only this audience. It was not sent.
     #[error(
         "the token's audience is not {0}, which these Vault settings need: issue a JWT for only that audience"
@@ -45,7 +35,6 @@ pub enum VaultError {
     Unreachable {
         /// The address in the settings.
         address: String,
-        /// The error of the connection.
         cause: String,
     },
     /// The server's certificate is not from the configured CA, or not valid for the address.

@@ -3,7 +3,6 @@
 use igra_group::{KeyError, MemberKey, Sompi};
 use igra_tx::AddressError;
 
-/// Why a reserve cannot be created or read.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum ReserveError {
@@ -29,7 +28,6 @@ pub enum ReserveError {
         /// The cold address that they derive.
         cold_address: String,
     },
-    /// A public key is malformed.
     #[error(transparent)]
     Key(#[from] KeyError),
     /// The group's address is not one of the reserve's network.
@@ -60,12 +58,7 @@ pub enum ReserveError {
     Share,
     /// Kaspa reads only the low 32 bits of a relative timelock.
     #[error("the {name} must be from 1 to 4294967295 DAA scores (about 13 years), not {daa}")]
-    Timelock {
-        /// The parameter.
-        name: &'static str,
-        /// Its value.
-        daa: u64,
-    },
+    Timelock { name: &'static str, daa: u64 },
     /// The recovery would be useless, or the other owners could not forestall it.
     #[error(
         "the recovery threshold {recovery} must be at least 1 and below the threshold {threshold}, and must leave {threshold} of the {owners} owners to forestall a recovery: change it, add owners, or omit the recovery"
@@ -83,7 +76,6 @@ pub enum ReserveError {
         "the fee cap {max_fee} is too low for every owner to lock and refill: raise it to at least {least}, and far higher to allow for a busy network"
     )]
     FeeCapTooLow {
-        /// The cap, as requested.
         max_fee: Sompi,
         /// The relay fee of the heaviest refill.
         least: Sompi,
@@ -92,10 +84,5 @@ pub enum ReserveError {
     #[error(
         "the fee cap {max_fee} is what a stolen refill key can burn in each transaction: lower it to at most {most}"
     )]
-    FeeCapTooHigh {
-        /// The cap, as requested.
-        max_fee: Sompi,
-        /// The limit.
-        most: Sompi,
-    },
+    FeeCapTooHigh { max_fee: Sompi, most: Sompi },
 }

@@ -13,7 +13,6 @@ const HIGHEST_FEE_CAP: Sompi = Sompi(1000 * SOMPI_PER_KAS);
 #[derive(Clone, Debug, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Parameters {
-    /// The group's network.
     pub network: Network,
     /// The output script that refills pay.
     pub group: Script,

@@ -40,7 +40,6 @@ pub enum TakeError {
         least = SMALLEST_PART
     )]
     Part {
-        /// The amount, as requested.
         amount: Sompi,
         /// The balance of both addresses, without recent mining rewards.
         spendable: Sompi,

@@ -15,7 +15,6 @@ use crate::p2sh;
 /// A refill or a lock, ready to be signed by the key for which it was built.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Transfer {
-    /// The UTXOs that it spends.
     pub inputs: Vec<Coin>,
     /// The amount that reaches the group (output 1 of a refill) or the cold address (output 0 of a lock).
     pub amount: Sompi,
@@ -27,7 +26,6 @@ pub struct Transfer {
     redeem_script: Vec<u8>,
 }
 
-/// Why a refill or a lock cannot be built.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum TransferError {
     /// The script does not have this key.

@@ -3,7 +3,6 @@
 use igra_group::{Digest, KeyError, MemberKey, WalletError};
 use igra_tx::{AddressError, Outpoint};
 
-/// Why a signing file cannot be created, read, signed or sent.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum FileError {
     /// The bytes are not JSON with the fields of a signing file. The parser's own message is left out, because it quotes
@@ -22,7 +21,6 @@ pub enum FileError {
         /// The fingerprint of the content that the file has.
         actual: Digest,
     },
-    /// A public key is malformed.
     #[error(transparent)]
     Key(#[from] KeyError),
     /// The keys and the threshold are not a wallet.
@@ -36,10 +34,7 @@ pub enum FileError {
     Ecdsa,
     /// The file has no input, or too many.
     #[error("a signing file must spend from 1 to {most} UTXOs")]
-    InputCount {
-        /// The limit.
-        most: usize,
-    },
+    InputCount { most: usize },
     /// The inputs cannot exist.
     #[error("a UTXO has the amount 0, or the UTXOs hold more KAS than can exist")]
     Amounts,

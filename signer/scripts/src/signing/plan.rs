@@ -16,7 +16,6 @@ const SPENT_ALONE: Sompi = Sompi(20_000_000);
 /// The transactions for a signing file, and the UTXOs that they leave.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Plan {
-    /// The transactions.
     pub spends: Vec<Spend>,
     /// UTXOs that cannot pay their fee and still fill an output, even together.
     pub too_small: Vec<Input>,

@@ -55,7 +55,6 @@ pub struct Timelock {
 /// A P2SH UTXO whose script has a branch with the wallet's multisig.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize)]
 pub struct Input {
-    /// The UTXO.
     pub outpoint: Outpoint,
     /// The amount of the UTXO. If it is wrong, the signatures of this input are invalid, but not those of the others.
     pub amount: Sompi,
@@ -87,7 +86,6 @@ impl Input {
 }
 
 impl Spend {
-    /// The sum of the inputs.
     pub fn total(&self) -> Sompi {
         self.inputs.iter().fold(Sompi::ZERO, |sum, input| sum.saturating_add(input.amount))
     }

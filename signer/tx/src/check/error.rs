@@ -46,12 +46,7 @@ pub enum CheckError {
     ForeignCoin(Outpoint),
     /// The UTXO is worth less than spending it costs.
     #[error("{outpoint} holds {amount}, which is dust")]
-    DustCoin {
-        /// The UTXO.
-        outpoint: Outpoint,
-        /// The amount of the UTXO.
-        amount: Sompi,
-    },
+    DustCoin { outpoint: Outpoint, amount: Sompi },
     /// The UTXO is spent, or this signer's Kaspa node has not seen it yet.
     #[error("this member's Kaspa node does not show UTXO {0}")]
     UnknownCoin(Outpoint),
@@ -61,7 +56,6 @@ pub enum CheckError {
     /// A reorganisation could still undo the transaction that created the UTXO.
     #[error("{outpoint} has a depth of {depth}, and can only be spent from depth {needed}")]
     TooYoung {
-        /// The UTXO.
         outpoint: Outpoint,
         /// The UTXO's current depth.
         depth: u64,
@@ -123,7 +117,6 @@ pub enum CheckError {
     /// Nodes would drop the transaction.
     #[error("the fee of {fee} is below the minimum relay fee of {least}")]
     FeeTooLow {
-        /// The fee of the transaction.
         fee: Sompi,
         /// The least fee for which nodes relay it.
         least: Sompi,
@@ -131,7 +124,6 @@ pub enum CheckError {
     /// The policy does not allow such a high fee, whatever the node asks for.
     #[error("the fee of {fee} is above the limit of {most}")]
     FeeTooHigh {
-        /// The fee of the transaction.
         fee: Sompi,
         /// The highest fee that the policy allows for this mass.
         most: Sompi,

@@ -7,7 +7,6 @@ use crate::{EventKey, LEAST_CONSOLIDATED, MAX_INPUTS, MAX_PAYMENTS, ProposalId};
 /// The code of [`DraftError::TooManyCoins`].
 pub const TOO_MANY_COINS: &str = "too_many_coins";
 
-/// Why no transaction could be built.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error, strum::IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
 pub enum DraftError {
@@ -57,7 +56,6 @@ pub enum DraftError {
     /// The policy does not allow the fee that the network asks for.
     #[error("the fee would be {fee}, the limits allow {most}")]
     FeeOverLimit {
-        /// The fee of the transaction.
         fee: Sompi,
         /// The highest fee that the policy allows for this mass.
         most: Sompi,

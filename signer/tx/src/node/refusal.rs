@@ -23,7 +23,6 @@ pub enum Refusal {
     Orphan,
     /// No transaction in the mempool conflicts with this replacement (RBF).
     NothingToReplace,
-    /// The mempool is full.
     Full,
     /// The connection broke.
     Connection,

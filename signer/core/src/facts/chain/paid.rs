@@ -6,7 +6,6 @@ use serde::Serialize;
 
 use crate::{facts::Facts, prelude::*};
 
-/// The fee of a whole transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct TransactionFee {
     /// The sum of its inputs minus the sum of its outputs.

@@ -16,7 +16,6 @@ use crate::{
 pub enum VoidReason {
     /// The request is cancelled at this member.
     Cancelled,
-    /// The request's deadline has passed.
     DeadlinePassed,
     /// The verifier no longer accepts the request's evidence, such as its signatures.
     Unproven,

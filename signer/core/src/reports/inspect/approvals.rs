@@ -18,23 +18,19 @@ pub struct PromiseView {
     pub kind: ProposalKind,
     /// The requests that the transaction pays or voids. Empty if it only moves the group's own funds.
     pub events: Vec<EventKey>,
-    /// The hash of the proposal.
     pub proposal: ProposalId,
     /// The id that the transaction has on the chain, if it gets there.
     pub transaction: TransactionId,
     /// The sum that the transaction pays for requests.
     #[serde(rename = "amountSompi", serialize_with = "in_quotes")]
     pub amount: Sompi,
-    /// The fee of the transaction.
     #[serde(rename = "feeSompi", serialize_with = "in_quotes")]
     pub fee: Sompi,
     /// This signer has signed the transaction, and may have sent its signature.
     pub signed: bool,
-    /// The current state of the transaction.
     pub outcome: Outcome,
 }
 
-/// The outcome of an approved transaction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Outcome {
@@ -45,7 +41,6 @@ pub enum Outcome {
         /// The DAA score of the block that accepted it.
         daa_score: u64,
     },
-    /// The transaction is final.
     Final {
         /// The DAA score of the block that accepted it.
         daa_score: u64,

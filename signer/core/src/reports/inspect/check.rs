@@ -12,10 +12,8 @@ use crate::{
 /// Maximum number of faults that are reported.
 const MAX_FAULTS: usize = 1_000;
 
-/// A fault in a signer's database.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Fault {
-    /// The column family of the record.
     pub family: &'static str,
     /// The key of the record in hex.
     pub key: String,

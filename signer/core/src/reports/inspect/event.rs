@@ -5,7 +5,6 @@ use serde::{Deserialize, Serialize};
 use super::approvals::PromiseView;
 use crate::prelude::*;
 
-/// The records of one payment request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct EventRecords {
     /// This signer's approvals that name the request, the oldest first.
