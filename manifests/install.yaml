@@ -1040,7 +1040,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: A signed request for one payment by a SignerGroup. Deleting the resource does not cancel the payment. This version has 29 fields
+        description: A signed request for one payment by a SignerGroup. Deleting the resource does not cancel the payment. This version has 30 fields
         properties:
           metadata:
             properties:
@@ -1189,6 +1189,9 @@ spec:
                   code:
                     description: The error code from the signers' API, for example `amount_above_max`.
                     type: string
+                  final:
+                    description: Whether no member can ever pay the request.
+                    type: boolean
                   message:
                     description: A human-readable explanation, which names the rule that applies.
                     type: string
@@ -1282,7 +1285,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: An m-of-n Kaspa multisig wallet and its signers. This version has 525 fields
+        description: An m-of-n Kaspa multisig wallet and its signers. This version has 526 fields
         properties:
           metadata:
             properties:
@@ -3949,6 +3952,14 @@ spec:
                 items:
                   description: The state of one local member, as its pod and its signer report it.
                   properties:
+                    findings:
+                      description: |-
+                        The content of `message` for `igra status`, as objects with a `code` and further fields. The codes may change
+                        with each release.
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      type: array
                     gossipAddress:
                       description: |-
                         The `host:port` at which members in other clusters can reach this member, if `spec.gossip.expose` is set. The

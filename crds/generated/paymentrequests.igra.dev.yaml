@@ -38,7 +38,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: A signed request for one payment by a SignerGroup. Deleting the resource does not cancel the payment. This version has 29 fields
+        description: A signed request for one payment by a SignerGroup. Deleting the resource does not cancel the payment. This version has 30 fields
         properties:
           metadata:
             properties:
@@ -187,6 +187,9 @@ spec:
                   code:
                     description: The error code from the signers' API, for example `amount_above_max`.
                     type: string
+                  final:
+                    description: Whether no member can ever pay the request.
+                    type: boolean
                   message:
                     description: A human-readable explanation, which names the rule that applies.
                     type: string

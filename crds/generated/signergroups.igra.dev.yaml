@@ -57,7 +57,7 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: An m-of-n Kaspa multisig wallet and its signers. This version has 525 fields
+        description: An m-of-n Kaspa multisig wallet and its signers. This version has 526 fields
         properties:
           metadata:
             properties:
@@ -2724,6 +2724,14 @@ spec:
                 items:
                   description: The state of one local member, as its pod and its signer report it.
                   properties:
+                    findings:
+                      description: |-
+                        The content of `message` for `igra status`, as objects with a `code` and further fields. The codes may change
+                        with each release.
+                      items:
+                        type: object
+                        x-kubernetes-preserve-unknown-fields: true
+                      type: array
                     gossipAddress:
                       description: |-
                         The `host:port` at which members in other clusters can reach this member, if `spec.gossip.expose` is set. The

@@ -10,6 +10,7 @@ use crate::rules;
 pub(crate) const EVM_ADDRESS: &str = "^(0x)?[0-9a-fA-F]{40}$";
 
 /// Hyperlane messages from one contract. Write all hex in quotes.
+#[serde_with::skip_serializing_none]
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 #[x_kube(validation = rules::threshold_at_most("validators"))]
@@ -33,7 +34,6 @@ pub struct HyperlaneSpec {
     pub destination: u32,
     /// The value of each message's recipient field, by which the sending contract addresses this group, as 40 or 64 hex
     /// digits. Required with the decoders `warp` and `igra-exit`, and not allowed with `igra-v1`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 66))]
     #[x_kube(validation = rules::contract())]
     pub recipient: Option<String>,
@@ -55,12 +55,10 @@ pub struct HyperlaneSpec {
     pub decoder: DecoderName,
     /// The number of decimals of the amounts in the messages. Required with the decoder `warp`, and not allowed with
     /// the others.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 0, max = 24))]
     pub decimals: Option<u8>,
     /// Settings for the transactions that pay exits (withdrawals from the Igra L2). Required with the decoder
     /// `igra-exit`, and not allowed with the others.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exit: Option<ExitSpec>,
 }
 

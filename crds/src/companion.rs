@@ -9,6 +9,7 @@ use crate::{KaspaNodeSpec, LocalRef, ResourcesSpec, bridges::EVM_ADDRESS, rules}
 const HTTP_URL: &str = r"^https?://[^\s@]+$";
 
 /// Regular backups of a group to an S3 bucket.
+#[serde_with::skip_serializing_none]
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct BackupSpec {
     /// The backup location, as `s3://BUCKET/PREFIX`. Each group gets its own subdirectory.
@@ -16,17 +17,14 @@ pub struct BackupSpec {
     pub to: String,
     /// The time between two backups, for example `30m`. Keep it well below a Kaspa node's pruning window of about 30
     /// hours. Defaults to `1h`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 20))]
     #[x_kube(validation = rules::duration("every"))]
     pub every: Option<String>,
     /// How many of the latest backups to keep. The first backup of each hour is also kept, for `keep` times `every`. Each
     /// contains the full payment history. Audit logs are never deleted. Defaults to 48.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 1_000_000))]
     pub keep: Option<u32>,
     /// The S3 server and the credentials for it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub s3: Option<S3Spec>,
     /// The settings that every companion has.
     #[serde(flatten)]
@@ -34,6 +32,7 @@ pub struct BackupSpec {
 }
 
 /// The relayer, which delivers the messages of a Hyperlane bridge to a group.
+#[serde_with::skip_serializing_none]
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct RelayerSpec {
@@ -52,19 +51,15 @@ pub struct RelayerSpec {
     pub checkpoints: Vec<String>,
     /// How many blocks must follow a message before it is delivered. No reorganisation may ever be this deep. By
     /// default the relayer waits until the message's block is finalized.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 0))]
     pub depth: Option<u64>,
     /// The maximum number of calls per second to the origin chain's node. Defaults to 5.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 1_000_000))]
     pub calls_per_second: Option<u32>,
     /// The maximum number of blocks per call. Defaults to 2000.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 1_000_000_000))]
     pub max_blocks: Option<u32>,
     /// How long the relayer waits when there is nothing to do. Defaults to `2s`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 20))]
     #[x_kube(validation = rules::duration("poll"))]
     pub poll: Option<String>,
@@ -73,10 +68,8 @@ pub struct RelayerSpec {
     #[schemars(length(max = 5000), inner(length(max = 66), pattern("^(0x)?[0-9a-fA-F]{64}$")))]
     pub dismiss: Vec<String>,
     /// Has no effect, because the relayer always requires proofs.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub require_proofs: Option<bool>,
     /// The S3 server and the credentials, for checkpoints in a private bucket.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub s3: Option<S3Spec>,
     /// The API URL of each member that runs in another cluster. The relayer sends its token to these URLs.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -140,27 +133,23 @@ pub struct CompanionSpec {
 }
 
 /// An S3 server and the credentials for it.
+#[serde_with::skip_serializing_none]
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct S3Spec {
     /// For workload identity, if the companion's Secret has no `AWS_ACCESS_KEY_ID`: the IAM role that the pod assumes
     /// with a token of its ServiceAccount. The token's audience is `sts.amazonaws.com`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 2048), pattern(r"^arn:\S+$"))]
     pub role_arn: Option<String>,
     /// The URL of a server other than Amazon's. Replaces `AWS_ENDPOINT_URL` of the Secret.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 512), pattern(HTTP_URL))]
     pub endpoint: Option<String>,
     /// The bucket's region. Replaces `AWS_REGION` of the Secret.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 64), pattern("^[-_a-zA-Z0-9]+$"))]
     pub region: Option<String>,
     /// Set to true to send a SHA-256 checksum with each upload, which a bucket with Object Lock requires.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub checksum: Option<bool>,
     /// The PEM certificate of the server's private CA. Public CAs are always trusted.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 16384))]
     pub ca: Option<String>,
 }

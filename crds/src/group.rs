@@ -15,6 +15,7 @@ use crate::{
 };
 
 /// The desired state of an m-of-n Kaspa multisig wallet and of the signers that run its members.
+#[serde_with::skip_serializing_none]
 #[derive(CustomResource, KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[kube(
     group = "igra.dev",
@@ -93,7 +94,6 @@ pub struct SignerGroupSpec {
     /// The number of members that must approve a transaction before any member signs it. This step keeps a request from
     /// being paid twice. It must be at least `threshold` and more than half of the members. Defaults to the smallest
     /// such number. Cannot be changed.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 15))]
     pub quorum: Option<u8>,
     /// All members of the group (the n of m-of-n), including those that run in other clusters. The group's address
@@ -113,7 +113,6 @@ pub struct SignerGroupSpec {
     pub script_order: Vec<String>,
     /// The Kaspa address that the group is expected to have, as a check against mistakes. If the keys, their order and
     /// the threshold result in a different address, the group is invalid and the operator creates no pods for it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 90))]
     pub expected_address: Option<String>,
     /// The GroupPolicy, in the same namespace, that the local members enforce. Local members are those that run in this
@@ -121,7 +120,6 @@ pub struct SignerGroupSpec {
     pub policy_ref: LocalRef,
     /// The Kaspa nodes from which the signers read the chain and to which they submit transactions. Required unless
     /// every local member has its own `kaspaNode`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kaspa_node: Option<KaspaNodeSpec>,
     /// The PVC on which each local member keeps its database. The PVCs are kept when the group is deleted.
     #[serde(default)]
@@ -129,25 +127,20 @@ pub struct SignerGroupSpec {
     /// The container image of the signers. The container can read a member's keys, so the image must be one that the
     /// operator was installed with: `signerImage` or one of `signerImages` in the Helm chart's values. Defaults to
     /// `signerImage`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 512))]
     pub image: Option<String>,
     /// The `imagePullPolicy` of the signer's container. An image whose name starts with `igra.dev/` is never pulled,
     /// whatever this field says.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub image_pull_policy: Option<ImagePullPolicy>,
     /// The CPU and memory requests and limits of each local member that has no `resources` of its own. By default a
     /// member requests `50m` of CPU and `64Mi` of memory, and has a memory limit of `512Mi` and no CPU limit.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resources: Option<ResourcesSpec>,
     /// Settings for the pod of each local member, such as labels and scheduling constraints. The pods of `backup`,
     /// `relayer`, `forwarder` and `reserve` get them too, except for pod affinity, pod anti-affinity and topology spread.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pod: Option<Box<PodSettings>>,
     /// The NetworkPolicy that the operator creates for the signers. It lets them connect only to each other, to DNS and
     /// to the ports of their Kaspa nodes and of Vault. If the group has remote members, the signers may also connect to any UDP port
     /// and to the API's TCP port on any host, and any host may connect to their gossip port.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub network_policy: Option<NetworkPolicySpec>,
     /// The HTTP API of the members, and the Service `GROUP-api` in front of them. Set either `tokensSecretRef` or
     /// `auth: none`.
@@ -156,40 +149,32 @@ pub struct SignerGroupSpec {
     #[serde(default)]
     pub gossip: GossipSpec,
     /// The log level and format of the local members. A change takes effect within about a minute, without a restart.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub log: Option<LogSpec>,
     /// Where each local member writes copies of its audit log: to standard output, to files on its PVC, or both. A
     /// change restarts the members one at a time.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub audit: Option<AuditSpec>,
     /// How deep in the chain a transaction must be before the group relies on it. Depths are measured in DAA score,
     /// which grows by about 10 per second. By default `coin` is 100, `deposit` and `settled` are 1000, and `final` is
     /// 36000. Cannot be changed, because members with different depths could pay a request twice.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub depths: Option<DepthsSpec>,
     /// The group that this group replaces, and whose funds move to this group. This group's members sign nothing until
     /// the funds have moved, and do not pay a request that the predecessor has already paid. Cannot be added, changed
     /// or removed later.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub predecessor: Option<PredecessorSpec>,
     /// Backs the group up to an S3 bucket at a fixed interval, from the pod `GROUP--backup-0`. The condition
     /// `BackupReady` shows whether the last backup succeeded. The Secret `GROUP--backup` holds the pod's credentials, and
     /// its key `ALLOW` must permit `to`, `keep` and `every`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub backup: Option<Box<BackupSpec>>,
     /// Delivers the messages of a Hyperlane bridge to the group, from the pod `GROUP--relayer-0`. The condition
     /// `RelayerReady` shows whether the relayer works. Its PVC is kept when you remove this field. The Secret
     /// `GROUP--relayer` holds the pod's `api.token` and `ORIGIN_RPC`, and its key `ALLOW` must permit `mailbox` and `depth`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub relayer: Option<Box<RelayerSpec>>,
     /// Moves deposits from their deposit addresses to the group, from the pod `GROUP--forwarder-0`. The condition
     /// `ForwarderReady` shows whether the forwarder works.
     /// The Secret `GROUP--forwarder` holds the pod's `api.token`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub forwarder: Option<Box<ForwarderSpec>>,
     /// Refills the group from the `reserve` of its policy, and returns a surplus, from the pod `GROUP--reserve-0`. The
     /// condition `ReserveReady` shows whether the job works. The Secret `GROUP--reserve` holds the pod's `api.token`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reserve: Option<Box<RefillSpec>>,
     /// The items of `igra check` whose risk you accept. On mainnet, the operator creates no pod for a new group while
     /// its manifests fail an item that is not listed here.
@@ -198,10 +183,8 @@ pub struct SignerGroupSpec {
     pub accepted_risks: Vec<checklist::Id>,
     /// An arbitrary string. Change it to restart the local members one at a time. The pods of `backup`, `relayer`,
     /// `forwarder` and `reserve` restart too.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub restart_revision: Option<String>,
     /// Settings for rollouts, in which the operator restarts the local members one at a time to apply a change.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rollout: Option<RolloutSpec>,
     /// Set to true to stop the pods of all local members. This works even if the group is invalid. When the last pod is
     /// gone, the condition `Ready` has the reason `Suspended`. It also stops `backup`, `relayer`, `forwarder` and
@@ -282,6 +265,7 @@ pub struct MemberSpec {
 }
 
 /// A member that this cluster runs.
+#[serde_with::skip_serializing_none]
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct LocalMember {
@@ -290,28 +274,21 @@ pub struct LocalMember {
     pub key_secret_ref: LocalRef,
     /// The Secret that holds the password of `signing.key` under the key `key.password`. Needed only if `signing.key`
     /// is encrypted.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub key_password_secret_ref: Option<LocalRef>,
     /// The Vault server that unwraps this member's keys when its signer starts. `igra keys wrap` wraps the keys. The
     /// audience of the member's token depends on `address`, `ca`, `namespace` and the mounts, so update the role in Vault before you
     /// change one of them.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub vault: Option<VaultSpec>,
     /// The Kaspa nodes of this member. Replaces `spec.kaspaNode`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub kaspa_node: Option<KaspaNodeSpec>,
     /// The CPU and memory requests and limits of this member. Replaces `spec.resources` as a whole.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub resources: Option<ResourcesSpec>,
     /// Settings for this member's PVC. Each field that is set here replaces the same field of `spec.storage`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub storage: Option<MemberStorage>,
     /// Settings for this member's pod. Each field that is set here replaces the same field of `spec.pod`, except that
     /// labels and annotations are merged.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pod: Option<Box<PodSettings>>,
     /// Settings for the Service that `spec.gossip.expose` creates for this member. Requires `spec.gossip.expose`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expose: Option<MemberExpose>,
     /// Set to true to stop this member's pod.
     #[serde(default)]
@@ -344,6 +321,7 @@ pub enum ImagePullPolicy {
 }
 
 /// The HTTP API of the members, and the Service in front of them.
+#[serde_with::skip_serializing_none]
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[x_kube(validation = rules::tokens_or_none())]
 #[serde(rename_all = "camelCase")]
@@ -356,15 +334,12 @@ pub struct ApiSpec {
     pub port: u16,
     /// The Secret whose key `tokens.yaml` defines the API tokens and their permissions. All pods of the group mount this
     /// Secret, so it cannot be one that holds a member's keys.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tokens_secret_ref: Option<LocalRef>,
     /// Set to `none` to turn off token authentication, so that anyone who can reach the port may call the API. Set
     /// either this field or `tokensSecretRef`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub auth: Option<ApiAuth>,
     /// The rate limit that each member applies to each client address. Halts, other admin commands, payment requests
     /// and reads are counted separately. Defaults to 10 requests per second with a burst of 20.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rate_limit: Option<RateLimitSpec>,
     /// The CIDR ranges of the proxies in front of the API, for example `10.0.0.0/8`. For a request from one of these
     /// ranges, the member takes the client's address from the `X-Forwarded-For` header.
@@ -374,7 +349,6 @@ pub struct ApiSpec {
     pub trusted_proxies: Vec<String>,
     /// A Secret of type `kubernetes.io/tls` with the API's certificate and private key. If it is set, clients must use
     /// TLS. Members load a renewed certificate without a restart.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tls_secret_ref: Option<LocalRef>,
     /// The names of earlier groups in this namespace whose Service `NAME-api` this group takes over, so that its
     /// clients keep their URL after a move. This happens once this group can pay, and the group that has the Service
@@ -509,4 +483,18 @@ impl DepthsSpec {
 
 fn default_api_port() -> u16 {
     8080
+}
+
+impl SignerGroup {
+    /// How advised commands name this group. `cluster` has the flags that select the cluster, each after a space.
+    pub fn place(&self, cluster: &str) -> igra_status::Place {
+        igra_status::Place {
+            group: self.metadata.name.clone().unwrap_or_default(),
+            namespace: self.metadata.namespace.clone().unwrap_or_default(),
+            cluster: cluster.to_owned(),
+            members: self.spec.members.iter().map(|member| member.name.clone()).collect(),
+            declares_backups: self.spec.backup.is_some(),
+            lacks_admin_tokens: false,
+        }
+    }
 }

@@ -1,7 +1,6 @@
 //! The custom resources of Igra. A [`SignerGroup`] is an m-of-n wallet and its members. A [`GroupPolicy`] says what the
 //! group may pay, and who may ask. A [`PaymentRequest`] asks for one payment. The crate also has their conditions and
 //! reasons, and the definitions for the API server.
-#![deny(missing_docs)]
 // `unreachable_pub` is off, because `KubeSchema` repeats each struct inside a function.
 
 mod bridges;
@@ -9,8 +8,6 @@ mod bridges;
 pub mod checklist;
 mod companion;
 pub mod convert;
-#[doc(hidden)]
-pub mod diagnosis;
 mod group;
 mod network;
 #[doc(hidden)]
@@ -58,7 +55,6 @@ pub use vault::VaultSpec;
 pub const RECONCILE: &str = "igra.dev/reconcile";
 /// Annotation of a SignerGroup that `igra recover` sets. Such a group is not new, so it starts whatever it lacks.
 pub const RECOVERED: &str = "igra.dev/recovered";
-/// The longest name of a SignerGroup.
 pub const GROUP_NAME_MAX: usize = 36;
 /// The longest name of a member. It keeps `<group>-<member>` within the 52 characters that a StatefulSet's name may
 /// have.

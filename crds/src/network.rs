@@ -64,20 +64,20 @@ pub struct MemberExpose {
 }
 
 /// Who may connect to the signers, and which further connections the signers may open.
+#[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct NetworkPolicySpec {
     /// Set to false to create no NetworkPolicy for the group. Defaults to true.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub enabled: Option<bool>,
     /// The clients that may connect to the API, in the format of `from` in a NetworkPolicy. The group's own pods are
     /// always allowed, and so is the operator if a source has `withoutToken`. By default any client may connect.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(default)]
     #[schemars(schema_with = "brief::<Vec<NetworkPolicyPeer>>")]
     pub api_from: Option<Vec<NetworkPolicyPeer>>,
     /// The clients that may connect to port 9090 (health checks and metrics), in the format of `from` in a
     /// NetworkPolicy. The operator is always allowed. By default any client may connect.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(default)]
     #[schemars(schema_with = "brief::<Vec<NetworkPolicyPeer>>")]
     pub metrics_from: Option<Vec<NetworkPolicyPeer>>,
     /// Additional connections that the signers may open, in the format of `egress` in a NetworkPolicy. You need a rule

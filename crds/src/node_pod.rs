@@ -10,7 +10,6 @@ pub struct NodePod {
     pub name: String,
     /// The StatefulSet's headless Service.
     pub service: String,
-    /// The pod's namespace.
     pub namespace: String,
 }
 

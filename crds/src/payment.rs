@@ -77,11 +77,11 @@ pub struct ApprovalSpec {
 }
 
 /// The state of the payment, as reported by the members in this cluster.
+#[serde_with::skip_serializing_none]
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct PaymentRequestStatus {
     /// The `metadata.generation` that this status describes. It is -1 until the operator has written a status.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub observed_generation: Option<i64>,
     /// The state of the request. `pending`: no member has accepted or denied it yet. `denied`: the members denied it
     /// when it was submitted. After a policy change, the operator resubmits it only if its `approvals` change or the
@@ -94,13 +94,10 @@ pub struct PaymentRequestStatus {
     pub state: String,
     /// The event key (the hash of source and id) by which the signers' API and commands identify the request. It is set
     /// once the group has a request with this id.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub event: Option<String>,
     /// The id of the request's Kaspa transaction. It can change until the state is `settled`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub transaction: Option<String>,
     /// Why the members deny or refuse the request, or the policy rule that holds it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub refusal: Option<Refusal>,
     /// The request's conditions. `Paid` becomes True when the payment is settled. Until then, its message says what the
     /// payment is waiting for.
@@ -118,6 +115,9 @@ pub struct Refusal {
     pub code: String,
     /// A human-readable explanation, which names the rule that applies.
     pub message: String,
+    /// Whether no member can ever pay the request.
+    #[serde(default, rename = "final", skip_serializing_if = "std::ops::Not::not")]
+    pub is_final: bool,
 }
 
 impl PaymentRequestSpec {

@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use crate::{rules, schema::brief};
 
 /// Settings of a signer's pod. They mean the same as in any other pod.
+#[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct PodSettings {
@@ -21,51 +22,46 @@ pub struct PodSettings {
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub annotations: BTreeMap<String, String>,
     /// The Secrets with registry credentials for pulling the signer's image.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(default)]
     #[schemars(schema_with = "brief::<Vec<LocalObjectReference>>")]
     pub image_pull_secrets: Option<Vec<LocalObjectReference>>,
     /// The labels that a Kubernetes node must have for the pod to be scheduled on it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub node_selector: Option<BTreeMap<String, String>>,
     /// The pod's tolerations. See `kubectl explain pod.spec.tolerations`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(default)]
     #[schemars(schema_with = "brief::<Vec<Toleration>>")]
     pub tolerations: Option<Vec<Toleration>>,
     /// The pod's affinity rules. Unless you set `podAntiAffinity`, the members prefer different Kubernetes nodes. Unless
     /// you set `podAffinity`, a member prefers the Kubernetes node of its first Kaspa node, if that is a StatefulSet's pod
     /// and no other member's first node. See `kubectl explain pod.spec.affinity`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(default)]
     #[schemars(schema_with = "brief::<Affinity>")]
     pub affinity: Option<Affinity>,
     /// The pod's topology spread constraints. By default the members prefer different zones. See `kubectl explain
     /// pod.spec.topologySpreadConstraints`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[serde(default)]
     #[schemars(schema_with = "brief::<Vec<TopologySpreadConstraint>>")]
     pub topology_spread_constraints: Option<Vec<TopologySpreadConstraint>>,
     /// The name of the pod's PriorityClass.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub priority_class_name: Option<String>,
     /// The user and group ids of the pod: `runAsUser`, `runAsGroup` and `fsGroup`. If this field is omitted, all three
     /// are 65532. Set it to `{}` only on a platform that assigns the ids itself, such as OpenShift.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub security_context: Option<PodUser>,
 }
 
 /// The ids under which a signer runs. The platform or the image chooses those that are left out.
+#[serde_with::skip_serializing_none]
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct PodUser {
     /// The user id of the signer's process. If it is omitted, the platform or the image chooses the id.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 2_147_483_647))]
     pub run_as_user: Option<i64>,
     /// The group id of the signer's process. If it is omitted, the platform or the image chooses the id.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 0, max = 2_147_483_647))]
     pub run_as_group: Option<i64>,
     /// The id of the group that may read the keys and write to the PVC. Defaults to `runAsGroup`, or else to
     /// `runAsUser`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 0, max = 2_147_483_647))]
     pub fs_group: Option<i64>,
 }

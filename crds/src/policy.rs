@@ -15,6 +15,7 @@ use crate::{GroupPolicyStatus, HyperlaneSpec, LayerZeroSpec, rules};
 
 /// The rules for a group's payments: what the group may pay, and who may request payments. Amounts are in KAS, written
 /// as quoted strings such as "12.5". An empty policy allows no payments.
+#[serde_with::skip_serializing_none]
 #[derive(CustomResource, KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[kube(
     group = "igra.dev",
@@ -55,7 +56,6 @@ use crate::{GroupPolicyStatus, HyperlaneSpec, LayerZeroSpec, rules};
 #[serde(rename_all = "camelCase")]
 pub struct GroupPolicySpec {
     /// The minimum and maximum amount of a single payment. A request outside these bounds is denied.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub amount: Option<AmountSpec>,
     /// Spending limits: how much the group may pay within a time window. A payment is held until it fits into the
     /// remaining amount of every limit. A payment that is larger than a whole limit is denied.
@@ -64,7 +64,6 @@ pub struct GroupPolicySpec {
     #[x_kube(merge_strategy = ListMerge::Map(vec!["name".into()]))]
     pub volumes: Vec<VolumeSpec>,
     /// The addresses that the group may pay. If this field is omitted, the group pays nobody.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub destinations: Option<DestinationsSpec>,
     /// The sources of payment requests: clients of the API, or bridges. A request from a source that is not listed here
     /// is denied.
@@ -79,31 +78,25 @@ pub struct GroupPolicySpec {
     #[x_kube(merge_strategy = ListMerge::Map(vec!["name".into()]), validation = rules::unique_approver_keys())]
     pub approvers: Vec<ApproverSpec>,
     /// Limits on the fee of each transaction, and when the group raises a fee.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub fee: Option<FeeSpec>,
     /// How the group batches several payments into one transaction.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub batch: Option<BatchSpec>,
     /// Lets the group consolidate many UTXOs into one or a few while no payment is waiting. If this field is omitted,
     /// the group consolidates UTXOs only when a payment needs it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub consolidate: Option<ConsolidateSpec>,
     /// The address of the group that replaces this group and takes over its funds. A member moves funds there only
     /// after the member's administrator has confirmed the address.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 90))]
     pub successor: Option<String>,
     /// A limit on the total fees of transactions that pay no recipient: consolidations (including those that a payment
     /// needs), and sweeps that spend the outputs of an earlier sweep. A sweep moves the group's UTXOs to its own
     /// address during a recovery. Defaults to 10 KAS in 24 hours.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub internal_fees: Option<InternalFeesSpec>,
     /// Further rules on payments, and the people who may approve or stop them.
     #[serde(flatten)]
     pub restrictions: Restrictions,
     /// A copy of these rules with the signatures of the group's owners, written by `igra policy sign`. A member whose
     /// key is pinned to owners enforces only this copy. The policy is invalid if the other fields differ from it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 400_000))]
     pub signed: Option<String>,
 }
@@ -195,6 +188,7 @@ pub struct DestinationsSpec {
 }
 
 /// A source of payment requests. Set exactly one of `api`, `hyperlane` and `layerzero`.
+#[serde_with::skip_serializing_none]
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 #[x_kube(validation = rules::one_kind_of_source())]
@@ -206,26 +200,21 @@ pub struct SourceSpec {
     /// How long after first seeing a request a member may still approve it for the first time, for example `90m`. If
     /// the request has its own deadline, the earlier one applies. At most `720h` (30 days). Defaults to `24h` for an
     /// `api` source, and to `720h` for a bridge.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 24))]
     #[x_kube(validation = rules::duration("deadline"))]
     #[x_kube(validation = rules::at_most_30_days("deadline"))]
     pub deadline: Option<String>,
     /// The maximum number of this source's requests that may be waiting for payment at the same time. Further requests
     /// get the error `too_many_waiting` and can be retried later. Defaults to 10000.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 1_000_000))]
     pub max_waiting: Option<u32>,
     /// Makes this a source of signed requests, which clients send to the API or create as PaymentRequests, and defines
     /// which approvers must sign them.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub api: Option<ApiSourceSpec>,
     /// Makes this a bridge source that pays Hyperlane messages from one contract. Quote all hex values in YAML.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub hyperlane: Option<Box<HyperlaneSpec>>,
     /// Makes this a bridge source that pays LayerZero v2 packets from one token contract. LayerZero has no endpoint for
     /// Kaspa yet. Quote all hex values in YAML.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub layerzero: Option<Box<LayerZeroSpec>>,
 }
 
@@ -284,22 +273,20 @@ pub enum ApproverSchemeName {
 }
 
 /// The highest fees that the group pays, and when it raises a fee.
+#[serde_with::skip_serializing_none]
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct FeeSpec {
     /// The maximum fee rate, in sompi per gram of transaction mass. One KAS is 100000000 sompi. Kaspa nodes relay no
     /// transaction that pays less than 100 sompi per gram. Defaults to 1000.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 1_000_000))]
     pub max_sompi_per_gram: Option<u32>,
     /// The maximum fee of one transaction, in KAS. Defaults to "1".
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 20))]
     #[x_kube(validation = rules::kas("max"))]
     pub max: Option<String>,
     /// How long a submitted transaction may stay below the fee rate that the Kaspa node currently asks for, before the
     /// group replaces it with one that pays a higher fee. Defaults to `60s`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 24))]
     #[x_kube(validation = rules::duration("replaceAfter"))]
     pub replace_after: Option<String>,

@@ -9,9 +9,7 @@ use crate::{CompanionSpec, ConditionType, SignerGroupSpec};
 pub const VARIABLES_DIR: &str = "/etc/igra/variables";
 /// In the refill job's pod, its key.
 pub const REFILL_DIR: &str = "/etc/igra/refill";
-/// The default of `backup.every`.
 pub const BACKUP_EVERY: &str = "1h";
-/// The default of `backup.keep`.
 pub const BACKUPS_KEPT: u32 = 48;
 /// The keys of its Secret that a companion uses for S3.
 pub const S3_SECRET_KEYS: [&str; 12] = [
@@ -44,7 +42,6 @@ impl Role {
         Self::VARIANTS.iter().copied()
     }
 
-    /// The companions that a group declares.
     pub fn declared(spec: &SignerGroupSpec) -> impl Iterator<Item = Self> {
         Self::all().filter(|role| role.settings(spec).is_some())
     }

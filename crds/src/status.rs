@@ -10,42 +10,33 @@ use strum::{AsRefStr, IntoStaticStr};
 use crate::schema::brief;
 
 /// The state of the group, as observed by the operator.
+#[serde_with::skip_serializing_none]
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct SignerGroupStatus {
     /// The `metadata.generation` that this status describes. It is -1 until the operator has written a status.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub observed_generation: Option<i64>,
     /// The group's id, in hex. The operator computes it from the spec, so it is available before any pod runs.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub group_id: Option<String>,
     /// The Kaspa address of the group's wallet. The operator computes it from the spec, so it is available before any
     /// pod runs.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub address: Option<String>,
     /// The number of signatures that a transaction needs and the number of members, for example `2-of-3`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub threshold: Option<String>,
     /// The number of members that must approve a transaction before any member signs it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub quorum: Option<u8>,
     /// How many stopped and how many dishonest members the group tolerates. Both numbers follow from the threshold, the
     /// quorum and the number of members.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tolerates: Option<Tolerates>,
     /// How many of the local members are ready, for example `2/3`. Members in other clusters are not counted.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ready_members: Option<String>,
     /// The wallet's balance as a local member reported it within the last minute, for example `12.5 KAS`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub balance: Option<String>,
     /// The reserve of the policy in force, as a local member reported it within the last minute. It does not depend on
     /// the refill job. The amounts are omitted while no local member can read them.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reserve: Option<ReserveStatus>,
     /// The name and generation of the most recent GroupPolicy that all local members enforced, for example
     /// `treasury@3`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub policy_in_force: Option<String>,
     /// The names of all sources that the group's policies have ever had. Members use the list to reject ids that were
     /// already used under a former source name, even after their PVCs are replaced.
@@ -63,7 +54,6 @@ pub struct SignerGroupStatus {
     #[x_kube(merge_strategy = ListMerge::Map(vec!["name".into()]))]
     pub members: Vec<MemberStatus>,
     /// The operator that wrote this status.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub operator: Option<OperatorStatus>,
 }
 
@@ -80,23 +70,20 @@ pub struct OperatorStatus {
 }
 
 /// A group's reserve. The amounts are omitted while no local member can read them from its Kaspa node.
+#[serde_with::skip_serializing_none]
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct ReserveStatus {
     /// The Kaspa address of the reserve.
     pub address: String,
     /// The balance of the reserve address, for example `1000 KAS`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub balance: Option<String>,
     /// The amount that refills can release now.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub available: Option<String>,
     /// The time of the next possible refill in RFC 3339 format, estimated to within ten minutes. Omitted if a refill is
     /// possible now, or never.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub next_refill: Option<String>,
     /// The balance of the cold address, which holds the locked funds.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cold_balance: Option<String>,
 }
 
@@ -110,6 +97,7 @@ pub struct Tolerates {
 }
 
 /// The state of one local member, as its pod and its signer report it.
+#[serde_with::skip_serializing_none]
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct MemberStatus {
@@ -120,41 +108,45 @@ pub struct MemberStatus {
     pub ready: bool,
     /// Whether the member runs with the group's current settings: `updated` if it does, `updating` while it is being
     /// restarted with them, and `outdated` while it still has older settings. Omitted while the member is suspended.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub settings: Option<SettingsState>,
     /// The public key with which the other members authenticate this member's messages.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub transport_id: Option<String>,
     /// The version of the member's signer.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub version: Option<String>,
     /// The hash of the policy file that the member enforces.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub policy_hash: Option<String>,
     /// Whether the member is in quarantine. A member is quarantined when its database may lack signing records, and
     /// approves no payments until the quarantine ends.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub quarantined: Option<bool>,
     /// Whether the member is halted. A halted member signs no payment until an administrator resumes it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub halted: Option<bool>,
     /// The age of the latest block that the member's Kaspa node has reported, in whole minutes. Omitted on simnet and
     /// devnet.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub node_lag_minutes: Option<u32>,
     /// The `host:port` at which members in other clusters can reach this member, if `spec.gossip.expose` is set. The
     /// host `NODE` stands for the address of any Kubernetes node in this cluster.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub gossip_address: Option<String>,
     /// Why the member is not ready, or a warning about the member.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub message: Option<String>,
+    /// The content of `message` for `igra status`, as objects with a `code` and further fields. The codes may change
+    /// with each release.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(extend("items" = {"type": "object", "x-kubernetes-preserve-unknown-fields": true}))]
+    pub findings: Vec<serde_json::Value>,
 }
 
 impl MemberStatus {
-    /// The part of `message` which says that somebody has changed the image in the running pod.
-    pub const OTHER_IMAGE: &str =
-        "runs a different image from the one in its StatefulSet, until its pod is deleted";
+    /// A message without findings, as the operator of 0.4 writes it, counts as one.
+    pub fn findings(&self) -> Vec<igra_status::Finding> {
+        let known = Vec::from_iter(self.findings.iter().filter_map(|it| Deserialize::deserialize(it).ok()));
+        let Some(message) = self.message.clone().filter(|_| known.is_empty()) else { return known };
+        // The operator of 0.4 stores only a message.
+        let image = message.contains("runs a different image").then_some(igra_status::Finding::OtherImage);
+        image
+            .into_iter()
+            .chain([igra_status::Finding::Uncoded { check: None, fails: !self.ready, message }])
+            .collect()
+    }
 }
 
 /// Whether the member runs with the group's current settings: `updated` if it does, `updating` while it is being
@@ -238,9 +230,7 @@ pub enum ConditionType {
 /// Whether a condition holds. The name of the variant is the text in the resource.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, AsRefStr, IntoStaticStr)]
 pub enum ConditionStatus {
-    /// The condition holds.
     True,
-    /// The condition does not hold.
     False,
     /// The operator cannot tell, or the result is still open.
     Unknown,
@@ -281,8 +271,8 @@ pub enum Reason {
     /// `Available` is False: too many members do not know which requests were already paid, and hold every request. See
     /// docs/runbook.md#the-payment-history-is-lost.
     LacksHistory,
-    /// `Available` is False, although the members stay ready and accept requests. See
-    /// docs/runbook.md#a-guardian-has-frozen-the-group.
+    /// `Available` is False, although the members stay ready and accept requests. It is Unknown while too few members know of
+    /// the freeze. See docs/runbook.md#a-guardian-has-frozen-the-group.
     Frozen,
     /// `Available` is Unknown: the quorum depends on remote members, and no local signer has reported their state.
     RemoteMembersUnseen,
@@ -396,14 +386,12 @@ pub enum Reason {
 }
 
 impl ConditionType {
-    /// Finds the condition of this type.
     pub fn among(self, conditions: &[Condition]) -> Option<&Condition> {
         conditions.iter().find(|condition| condition.type_ == self.as_ref())
     }
 }
 
 impl SignerGroupStatus {
-    /// Whether the group has this condition with this status.
     pub fn has(&self, type_: ConditionType, status: ConditionStatus) -> bool {
         type_.among(&self.conditions).is_some_and(|condition| condition.status == status.as_ref())
     }

@@ -38,21 +38,19 @@ pub enum AccessMode {
 }
 
 /// The fields in which one member's volume differs from the group's.
+#[serde_with::skip_serializing_none]
 #[derive(KubeSchema, Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct MemberStorage {
     /// The size of this member's PVC. Defaults to `spec.storage.size`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 20))]
     #[x_kube(validation = rules::quantity("size"))]
     pub size: Option<String>,
     /// The storage class of this member's PVC. An existing PVC keeps its class. Defaults to
     /// `spec.storage.storageClassName`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(min = 1, max = 253))]
     pub storage_class_name: Option<String>,
     /// The access mode of this member's PVC. An existing PVC keeps its mode. Defaults to `spec.storage.accessMode`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub access_mode: Option<AccessMode>,
 }
 

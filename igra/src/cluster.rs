@@ -1,7 +1,6 @@
 //! Connects to the cluster of the kubeconfig, and finds the group that a command is about.
 
 pub mod apply;
-pub mod kubectl;
 pub mod operator;
 pub mod ready;
 pub mod suspension;
@@ -13,7 +12,9 @@ use std::path::PathBuf;
 
 use anyhow::{Context, Result, anyhow, bail};
 use clap::Args;
+use igra_crds::role::Role;
 use igra_crds::{GroupPolicy, SignerGroup};
+use igra_status::SecretOf;
 use k8s_openapi::api::core::v1::Namespace;
 use kube::{
     Api, Client, Config, ResourceExt,
@@ -230,4 +231,20 @@ fn listing_failed(error: kube::Error) -> anyhow::Error {
 
 pub fn is_forbidden(error: &anyhow::Error) -> bool {
     matches!(error.downcast_ref(), Some(kube::Error::Api(status)) if status.is_forbidden())
+}
+
+/// The names of the Secrets that a group needs.
+pub fn secrets_of(group: &SignerGroup) -> std::collections::BTreeMap<String, SecretOf> {
+    let (spec, api) = (&group.spec, &group.spec.api);
+    let keys = spec.members.iter().filter_map(|member| Some((member, member.local.as_ref()?))).flat_map(
+        |(member, it)| {
+            let secrets = [&it.key_secret_ref].into_iter().chain(&it.key_password_secret_ref);
+            secrets.map(|secret| (secret.name.clone(), SecretOf::Member(member.name.clone())))
+        },
+    );
+    let tokens = api.tokens_secret_ref.iter().map(|it| (it.name.clone(), SecretOf::Group));
+    let shared = tokens.chain(api.tls_secret_ref.iter().map(|it| (it.name.clone(), SecretOf::Certificate)));
+    let companions = Role::declared(spec)
+        .map(|it| (it.object_name(&group.name_any()), SecretOf::Companion(it.to_string())));
+    keys.chain(shared).chain(companions).collect()
 }

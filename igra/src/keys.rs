@@ -10,6 +10,7 @@ pub mod member;
 pub mod passphrase;
 pub mod personal;
 pub mod tokens;
+pub mod trusted_ca;
 pub mod vault;
 
 pub use access_request::AccessRequest;

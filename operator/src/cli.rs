@@ -93,7 +93,6 @@ enum LogFormat {
 }
 
 impl Cli {
-    /// Runs the command.
     pub fn execute(self) -> anyhow::Result<()> {
         match self.command {
             Command::Run {

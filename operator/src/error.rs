@@ -42,11 +42,9 @@ pub enum Class {
     Conflict,
     /// The API server, or the connection to it, has a problem.
     Transient,
-    /// A permission is missing.
     Forbidden,
     /// A quota is used up.
     Quota,
-    /// The API server says that the object is invalid.
     Invalid,
     /// An object with the name that we need belongs to somebody else.
     Foreign,

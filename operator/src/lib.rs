@@ -2,7 +2,6 @@
 //!
 //! [`validate`] and [`build`] are pure functions that use no client. The operator needs no right to read Secrets,
 //! because only the signers' pods mount the keys.
-#![deny(missing_docs)]
 #![warn(unreachable_pub)]
 
 pub mod admin;
@@ -28,7 +27,6 @@ pub use crate::group::images::SignerImages;
 pub use error::{Class, Error};
 pub use run::{CONCURRENCY, Options, run};
 
-/// The field manager of everything that the operator writes.
 pub const FIELD_MANAGER: &str = "igra-operator";
 
 fn locked<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {

@@ -63,7 +63,8 @@ pub(crate) async fn reconcile_payment(
 
 impl Operator {
     async fn carry(&self, request: &PaymentRequest) -> Heard {
-        let never = |code: &str, message| Heard::Never(Refusal { code: code.to_owned(), message });
+        let never =
+            |code: &str, message| Heard::Never(Refusal { code: code.to_owned(), message, is_final: false });
         let body = match request.spec.body().map(serde_json::from_value) {
             Ok(Ok(body)) => body,
             Ok(Err(_)) => return never("malformed_request", "the deadline is before 1970".to_owned()),

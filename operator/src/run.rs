@@ -39,7 +39,6 @@ use crate::{
 /// How many groups are reconciled at the same time.
 pub const CONCURRENCY: u16 = 8;
 
-/// The settings of the operator.
 #[derive(Clone, Debug)]
 pub struct Options {
     /// The images that groups may run, and the one for a group that names none.

@@ -33,7 +33,7 @@ use self::{
     routes::challenges,
     server::{admin_port, middleware, rate_limit, serve, tls},
 };
-use crate::{handle::ApiHandle, health::Health, metrics::Metrics};
+use crate::{health::Health, metrics::Metrics, runtime::handle::ApiHandle};
 
 pub use self::server::auth::{Access, Tokens};
 use self::server::{connection::ConnectionLimits, serve::PortLimits};
@@ -59,13 +59,11 @@ const ADMIN_CONNECTIONS: usize = 256;
 /// How many idle connections one client address may have. A higher burst limit raises this number.
 const IDLE_PER_ADDRESS: usize = 32;
 
-/// The identity of this signer.
 pub type Identity = igra_api::Identity<&'static str>;
 
 /// Returns the verifier of the newest policy.
 pub type NewestVerifier = Arc<dyn Fn() -> Arc<Verifier> + Send + Sync>;
 
-/// Everything that the API needs.
 #[derive(Clone)]
 pub struct Api {
     /// Passes payment requests, queries and admin commands to the main loop.
@@ -80,7 +78,6 @@ pub struct Api {
     pub metrics: Metrics,
 }
 
-/// The rate limit for each client address.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RateLimit {
     /// The number of requests per second that an address may keep up.

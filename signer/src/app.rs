@@ -19,7 +19,7 @@ use std::pin::pin;
 use igra_config::Config;
 
 use self::reload::log::{self, WatchedLog};
-use crate::{error::RunError, handle::ApiHandle};
+use crate::{error::RunError, runtime::handle::ApiHandle};
 
 /// Runs one signer until `stop` resolves, or until its database or an essential task fails.
 pub async fn run(config: Config, stop: impl Future<Output = ()> + Send) -> Result<(), RunError> {

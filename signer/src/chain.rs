@@ -118,7 +118,6 @@ impl Chain {
         Self { node, health, watch }
     }
 
-    /// The Kaspa nodes that this task calls.
     pub fn node(&self) -> Node {
         self.node.clone()
     }

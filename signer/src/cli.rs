@@ -15,6 +15,7 @@ mod policy_file;
 mod probe;
 mod requests;
 mod run;
+mod socket;
 mod table;
 mod test;
 mod token;
@@ -114,6 +115,9 @@ enum Command {
     /// Shows or ends the local signer's wait for the predecessor's funds, or imports a payment history.
     #[command(subcommand, after_help = moving::PREDECESSOR_EXAMPLES)]
     Predecessor(moving::Predecessor),
+    /// Joins standard input and output to the local signer's API socket. `igra` uses it in a member's pod.
+    #[command(after_help = socket::EXAMPLES)]
+    Socket(socket::Socket),
     /// Prints a shell completion script.
     #[command(after_help = COMPLETIONS_EXAMPLES)]
     Completions { shell: Shell },
@@ -171,6 +175,7 @@ pub fn main() -> ExitCode {
         Command::Debug(debug) => debug.run(),
         Command::Test(test) => test.run(),
         Command::Probe(probe) => wait_for(probe.run()),
+        Command::Socket(socket) => socket.run(),
         Command::Completions { shell } => {
             let mut script = Vec::new();
             generate(shell, &mut Cli::command(), "igra-signer", &mut script);

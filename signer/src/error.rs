@@ -21,7 +21,6 @@ pub enum RunError {
     /// The members and settings in the configuration do not make a valid group.
     #[error("the configured group is not valid")]
     Group(#[source] GroupError),
-    /// The configuration could not be read, or is not valid.
     #[error(transparent)]
     Config(#[from] ConfigError),
     /// The configuration's `member` has this name, but no member of the group has it.
@@ -39,34 +38,18 @@ pub enum RunError {
     /// The database opened, but the core could not load its records.
     #[error("the records in the database cannot be read")]
     Records(#[source] RecordError),
-    /// The endpoint for peers could not be started.
     #[error(transparent)]
     Gossip(#[from] GossipError),
     /// The TCP port of the API or the admin port could not be opened.
     #[error("could not listen on {listen}")]
-    Listen {
-        /// The configured address.
-        listen: std::net::SocketAddr,
-        /// The error of the operating system.
-        source: std::io::Error,
-    },
+    Listen { listen: std::net::SocketAddr, source: std::io::Error },
     /// The signer has no permission to make the socket for commands in its data folder.
     #[error("this user may not write to the data directory {}: check the pod's user and fsGroup", folder.display())]
-    DataFolder {
-        /// The configured data folder.
-        folder: PathBuf,
-        /// The error of the operating system.
-        source: std::io::Error,
-    },
+    DataFolder { folder: PathBuf, source: std::io::Error },
     /// A member with owners could not open the Unix socket, which it needs for admin commands.
     #[error("could not open the socket {}, which a member with owners needs for admin commands: set dataDir to \
          another directory", socket.display())]
-    Socket {
-        /// The path of the socket.
-        socket: PathBuf,
-        /// The error of the operating system.
-        source: std::io::Error,
-    },
+    Socket { socket: PathBuf, source: std::io::Error },
     /// The named task panicked or ended unexpectedly.
     #[error("{0} exited unexpectedly")]
     Ended(&'static str),
@@ -75,7 +58,6 @@ pub enum RunError {
     Metrics(#[from] prometheus::Error),
 }
 
-/// Why a policy file cannot be used in this group.
 #[derive(Debug, thiserror::Error)]
 pub enum PolicyError {
     /// The file cannot be read or parsed, or its rules do not fit this group.
@@ -83,16 +65,10 @@ pub enum PolicyError {
     File(#[from] ConfigError),
     /// An address in the policy is not a Kaspa address of the group's network.
     #[error("{}, key destinations or successor", file.display())]
-    Address {
-        /// The path of the policy file.
-        file: PathBuf,
-        /// What is wrong with the address.
-        source: igra_tx::AddressError,
-    },
+    Address { file: PathBuf, source: igra_tx::AddressError },
     /// An approver of a source has a public key that cannot be used.
     #[error("{}, key sources", file.display())]
     Source {
-        /// The path of the policy file.
         file: PathBuf,
         /// Names the approver.
         source: VerifierError,
@@ -104,7 +80,6 @@ pub enum PolicyError {
         file.display()
     )]
     OpenDoor {
-        /// The path of the policy file.
         file: PathBuf,
         /// The name of the first source with `trustIngress`.
         name: String,
@@ -116,7 +91,6 @@ pub enum PolicyError {
         file.display()
     )]
     MainnetIngress {
-        /// The path of the policy file.
         file: PathBuf,
         /// The name of the first source with `trustIngress`.
         name: String,

@@ -9,19 +9,19 @@ use std::{
 pub const EXIT_CONFIG: u8 = 78;
 
 /// The disk failed. After a restart, the signer continues from the data on disk.
-pub const EXIT_STORAGE: u8 = 74;
+pub(crate) const EXIT_STORAGE: u8 = 74;
 
 /// An internal task failed, which is a bug.
-pub const EXIT_SOFTWARE: u8 = 70;
+pub(crate) const EXIT_SOFTWARE: u8 = 70;
 
 /// A port or something similar was not available.
-pub const EXIT_UNAVAILABLE: u8 = 69;
+pub(crate) const EXIT_UNAVAILABLE: u8 = 69;
 
 /// Kubernetes shows the content of this file as the reason why a container ended.
 const TERMINATION_LOG: &str = "/dev/termination-log";
 
 /// Writes the container's termination message, if there is a file for it.
-pub fn write_last_word(text: &str) {
+pub(crate) fn write_last_word(text: &str) {
     // Kubernetes provides an empty file. A file with content was mounted in its place, and may belong to the database.
     let of_kubernetes =
         || fs::metadata(TERMINATION_LOG).is_ok_and(|file| file.len() == 0).then(|| TERMINATION_LOG.into());

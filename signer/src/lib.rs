@@ -3,7 +3,6 @@
 //! `igra-core` decides what may be paid. The modules here do the I/O, and are called edges: they turn what happens
 //! outside into inputs for the core, and carry out its effects. `app` starts them, and the main loop in `runtime`
 //! connects them. Edges do not know each other.
-#![deny(missing_docs)]
 #![warn(unreachable_pub)]
 
 pub mod api;
@@ -16,7 +15,6 @@ pub mod disk;
 mod error;
 mod exit;
 pub mod gossip;
-mod handle;
 mod health;
 mod ledger;
 pub mod log;

@@ -26,17 +26,11 @@ pub struct Log {
     is_json: Arc<AtomicBool>,
 }
 
-/// Why the log could not be started or changed.
 #[derive(Debug, thiserror::Error)]
 pub enum LogError {
     /// The setting `log.level` cannot be parsed. A running log stays as it is.
     #[error("log.level {level:?} is neither a level nor a filter")]
-    Level {
-        /// The text of the setting.
-        level: String,
-        /// The error of the filter's parser.
-        source: ParseError,
-    },
+    Level { level: String, source: ParseError },
     /// This process has a global log already.
     #[error("could not start the log")]
     Start(#[source] TryInitError),
@@ -112,7 +106,6 @@ fn filter(level: &str) -> Result<EnvFilter, LogError> {
     EnvFilter::try_new(directives).map_err(|source| LogError::Level { level: level.to_owned(), source })
 }
 
-/// The error and its causes in one line.
 pub fn in_one_line(error: &dyn std::error::Error) -> String {
     let causes = std::iter::successors(error.source(), |error| error.source());
     causes.fold(error.to_string(), |so_far, cause| format!("{so_far}: {cause}"))

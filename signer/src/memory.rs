@@ -2,9 +2,11 @@
 
 use std::{fs, path::Path};
 
-use igra_api::Usage;
-
-use crate::health::CheckStatus;
+use igra_api::{HealthCheck, Usage};
+use igra_status::{
+    Finding,
+    check::{MEMORY, passed},
+};
 
 /// The kernel shows a container its own control group here.
 const CGROUP: &str = "/sys/fs/cgroup";
@@ -67,23 +69,19 @@ fn resident() -> Option<u64> {
 }
 
 /// Warns from three quarters of the limit on.
-pub(crate) fn check() -> (CheckStatus, String) {
+pub(crate) fn check() -> HealthCheck {
     check_usage(Memory::read(Path::new(CGROUP)))
 }
 
-fn check_usage(memory: Option<Memory>) -> (CheckStatus, String) {
+fn check_usage(memory: Option<Memory>) -> HealthCheck {
     let Some(Memory { used, limit }) = memory else {
-        return (CheckStatus::Pass, "no limit is set".to_owned());
+        return passed(MEMORY, "no limit is set");
     };
     let (used_mib, limit_mib) = (used >> 20, limit >> 20);
     if used < limit / 4 * 3 {
-        return (CheckStatus::Pass, format!("{used_mib} of {limit_mib} MiB"));
+        return passed(MEMORY, format!("{used_mib} of {limit_mib} MiB"));
     }
-    let text = format!(
-        "{used_mib} of {limit_mib} MiB: at the limit, the signer is killed and restarted. Raise the memory \
-         limit"
-    );
-    (CheckStatus::Warn, text)
+    Finding::MemoryShort { used_mib, limit_mib }.into()
 }
 
 impl Memory {
@@ -151,7 +149,7 @@ mod tests {
             ("memory/memory.stat", "total_inactive_file 0\n"),
         ];
         assert_eq!((group(&version_2), group(&version_1), group(&[])), (None, None, None));
-        assert_eq!(check_usage(None).0, CheckStatus::Pass);
+        assert_eq!(check_usage(None).status, igra_api::CheckStatus::Pass);
     }
 
     #[test]
@@ -178,7 +176,7 @@ mod tests {
     #[test]
     fn three_quarters_of_the_limit_are_a_warning() {
         let judged = |used_mib: u64| check_usage(Some(Memory { used: used_mib << 20, limit: 512 << 20 }));
-        assert_eq!(judged(383), (CheckStatus::Pass, "383 of 512 MiB".to_owned()));
-        assert!(matches!(judged(384), (CheckStatus::Warn, text) if text.starts_with("384 of 512 MiB")));
+        assert_eq!(judged(383).status, igra_api::CheckStatus::Pass);
+        assert_eq!(judged(384), Finding::MemoryShort { used_mib: 384, limit_mib: 512 }.into());
     }
 }

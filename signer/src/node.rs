@@ -1,21 +1,16 @@
-//! Runs a signer in your own program. The items here are defined in the modules that do the work.
+//! Runs a signer in another program, as the examples and the tests do.
 
 pub use crate::{
     app::{
         Embedded,
         offline::{policy_of, restored},
-        process::run_process,
-        reload::log::WatchedLog,
         run,
     },
     date::utc_now,
     error::{PolicyError, RunError},
-    exit::{EXIT_CONFIG, EXIT_SOFTWARE, EXIT_STORAGE, EXIT_UNAVAILABLE, write_last_word},
-    handle::{
-        ApiHandle, LOOP_TIMEOUT, QUEUE,
-        request::{NoAnswer, Request, RuleNames, Submitted},
+    exit::EXIT_CONFIG,
+    runtime::{
+        handle::{ApiHandle, NoAnswer, Submitted},
+        notes::log as log_note,
     },
-    health::{Check, CheckStatus, DEAD_AFTER, Health, Heartbeat},
-    log::in_one_line,
-    runtime::notes::log as log_note,
 };

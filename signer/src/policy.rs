@@ -10,15 +10,16 @@ use std::{collections::BTreeSet, path::Path, sync::Arc};
 use igra_config::{Auth, Config, ConfigError, PolicyFile, Problem};
 use igra_core::{Input, Policy, PolicySignature};
 use igra_group::{Group, Network, Period};
+use igra_status::{Finding, check::POLICY};
 use tokio::sync::mpsc;
 
+pub(crate) use self::for_core::RuleNames;
 pub(crate) use self::for_core::policy;
 use self::for_core::volume_names;
 use crate::{
     error::PolicyError,
     events::Verifier,
-    handle::RuleNames,
-    health::{CheckSlot, CheckStatus},
+    health::{IN_FORCE, Reports},
     keys::SigningKey,
     log::in_one_line,
     metrics::{ErrorKind, Metrics, WatchedFile},
@@ -29,7 +30,6 @@ use crate::{
 pub(crate) struct Rules {
     pub(crate) policy: Policy,
     pub(crate) verifier: Arc<Verifier>,
-    /// The names of the policy's spending limits.
     pub(crate) volumes: RuleNames,
     pub(crate) file_hash: String,
     /// None for a member without owners.
@@ -146,7 +146,7 @@ pub(crate) async fn watch(
     mut file: FileWatcher,
     mut read: Reader,
     changes: mpsc::Sender<Rules>,
-    concern: CheckSlot,
+    reports: Reports,
     metrics: Metrics,
 ) {
     loop {
@@ -154,15 +154,16 @@ pub(crate) async fn watch(
         match read(&content) {
             Ok((rules, unread)) => {
                 metrics.process.refused(WatchedFile::Policy, unread.is_some());
-                let unread = unread.map(|error| in_one_line(&error));
-                match &unread {
-                    Some(error) => tracing::error!(error, "the new policy of the owners cannot be read"),
-                    None => tracing::info!(digest = %rules.policy.digest(), "loaded a new policy"),
+                match unread.map(|error| Finding::NewPolicyUnreadable { cause: in_one_line(&error) }) {
+                    Some(finding) => {
+                        tracing::error!("{finding}");
+                        reports.set(finding);
+                    }
+                    None => {
+                        tracing::info!(digest = %rules.policy.digest(), "loaded a new policy");
+                        reports.pass(POLICY, IN_FORCE);
+                    }
                 }
-                concern.set(
-                    unread
-                        .map(|error| (CheckStatus::Warn, format!("the new policy cannot be read: {error}"))),
-                );
                 if changes.send(rules).await.is_err() {
                     return;
                 }
@@ -171,10 +172,9 @@ pub(crate) async fn watch(
                 // The metric is updated before the health check, so that whoever sees the message also finds the count.
                 metrics.error(ErrorKind::Config);
                 metrics.process.refused(WatchedFile::Policy, true);
-                let (error, result) =
-                    (in_one_line(&error), "the new policy is refused, and the last good one is in force");
-                concern.set(Some((CheckStatus::Warn, format!("{result}: {error}"))));
-                tracing::error!(error, "{result}");
+                let finding = Finding::PolicyRefused { cause: in_one_line(&error) };
+                tracing::error!("{finding}");
+                reports.set(finding);
             }
         }
     }
@@ -295,7 +295,7 @@ mod tests {
             reread,
             unsigned(&path, setting()),
             changes,
-            CheckSlot::default(),
+            Reports::default(),
             Metrics::new(),
         ));
 
@@ -311,7 +311,7 @@ mod tests {
         let (_, reread) = Rules::load(&path, &setting()).unwrap();
         std::fs::write(&path, "amount: nonsense").unwrap();
         let (changes, mut taken) = mpsc::channel(1);
-        let (concern, metrics) = (CheckSlot::default(), Metrics::new());
+        let (concern, metrics) = (Reports::default(), Metrics::new());
         let watching = tokio::spawn(watch(
             reread,
             unsigned(&path, setting()),
@@ -319,23 +319,22 @@ mod tests {
             concern.clone(),
             metrics.clone(),
         ));
-        let told = loop {
-            match concern.get() {
-                Some((_, told)) => break told,
+        let finding = loop {
+            match concern.get(POLICY) {
+                Some(mut check) => break check.details["finding"].take(),
                 None => tokio::task::yield_now().await,
             }
         };
-        assert!(
-            told.contains("is refused") && told.contains("policy.yaml") && told.contains("amount"),
-            "{told}"
-        );
+        let cause = finding["cause"].as_str().unwrap();
+        assert_eq!(finding["code"], "policy_refused");
+        assert!(cause.contains("policy.yaml") && cause.contains("amount"), "{cause}");
 
         assert!(metrics.text().contains("igra_file_refused{file=\"policy\"} 1"), "{}", metrics.text());
 
         std::fs::write(&path, file(5)).unwrap();
 
         assert_eq!(next(&mut taken).await.policy.amount_max, Some(Sompi(5)));
-        assert_eq!(concern.get(), None);
+        assert_eq!(concern.get(POLICY).unwrap().status, igra_api::CheckStatus::Pass);
         let text = metrics.text();
         for line in ["igra_errors_total{kind=\"config\"} 1", "igra_file_refused{file=\"policy\"} 0"] {
             assert!(text.contains(line), "{text}");

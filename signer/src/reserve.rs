@@ -15,7 +15,7 @@ use igra_core::{AcceptedTransaction, BlockId, UnixSeconds};
 use igra_scripts::reserve::Reserve;
 use tokio::sync::watch;
 
-pub(crate) use self::view::{GroupDemand, Marks, View, warning};
+pub(crate) use self::view::{GroupDemand, Marks, View, finding};
 use crate::chain::{ChainPosition, ReserveSpend};
 
 /// The view of the reserve in force, if there is one. Clones share it.

@@ -6,20 +6,22 @@
 pub(crate) mod arrivals;
 pub(crate) mod clock;
 pub(crate) mod effects;
+pub(crate) mod handle;
 pub(crate) mod intake;
 pub(crate) mod last_backup;
 pub(crate) mod ledger_task;
 pub(crate) mod logged_keys;
 pub(crate) mod notes;
 pub(crate) mod observer;
+mod publishing;
 pub(crate) mod reserve;
 pub(crate) mod submitting;
 
-use std::{collections::VecDeque, path::PathBuf, pin::pin, sync::Arc, time::Duration};
+use std::{collections::VecDeque, pin::pin, time::Duration};
 
-use igra_api::{Capacity, Usage};
+use igra_api::Capacity;
 use igra_core::{
-    BudgetView, Coordinator, Effect, GroupView, Ignored, Input, Millis, Note, Row, Step, Trouble,
+    Coordinator, Effect, Ignored, Input, Millis, Note, Row, Step, Trouble,
     messages::{MessageKind, claimed},
 };
 use igra_group::{Group, MemberIndex};
@@ -29,6 +31,7 @@ use self::{
     arrivals::{Arrival, Arrivals},
     clock::Clock,
     effects::Performer,
+    handle::{Reading, Reply, Request, Throttle},
     last_backup::LastBackup,
     ledger_task::LedgerTask,
     logged_keys::LoggedKeys,
@@ -37,10 +40,7 @@ use self::{
 use crate::{
     chain::{Node, WatchedCoins},
     disk::Disk,
-    handle::{Request, RuleNames, Throttle, on_reader_thread},
     health::{Heartbeat, loop_state::LoopHealth},
-    log::in_one_line,
-    memory,
     metrics::Metrics,
     policy::{Rules, previous::BothPolicies},
     store::{Store, StoreError},
@@ -53,11 +53,6 @@ const LONGEST_WAIT: Duration = Duration::from_secs(5);
 const HEALTH: Duration = Duration::from_secs(15);
 
 const GAUGES: Duration = Duration::from_secs(5);
-/// The most held payments that one update of the gauges reads.
-const HELD_IN_GAUGES: usize = 1_000;
-
-/// The set of watched UTXOs is rebuilt without its obsolete entries only once in this many changes, as that copies it.
-const WATCHED_ANEW: u64 = 1_024;
 
 pub(crate) struct Signer {
     pub coordinator: Coordinator,
@@ -102,7 +97,7 @@ pub(crate) struct Signer {
 pub(crate) struct Turn {
     writes: Vec<Row>,
     effects: Vec<Effect>,
-    answers: Vec<Box<dyn FnOnce() + Send>>,
+    replies: Vec<Reply>,
     /// A halt, a quarantine or the wait for a predecessor may have changed.
     health_changed: bool,
 }
@@ -166,7 +161,14 @@ impl Signer {
                 turn.health_changed = true;
                 self.metrics.group.forget_budgets();
             }
-            Arrival::Request(request) => self.request(request, turn),
+            Arrival::Request(Request::Read(read)) => {
+                let (now, rule_names) = (self.clock.now(), self.rules.borrow().volumes.clone());
+                turn.replies.push(read(Reading { coordinator: &self.coordinator, now, rule_names }));
+            }
+            Arrival::Request(Request::Run(work)) => {
+                let reply = work(self, turn);
+                turn.replies.push(reply);
+            }
         }
     }
 
@@ -191,98 +193,6 @@ impl Signer {
             let _ = self.input(answer, turn);
         }
         ignored
-    }
-
-    fn request(&mut self, request: Request, turn: &mut Turn) {
-        match request {
-            Request::Submit { event, answer } => {
-                let taken = self.accept_event((*event).into(), turn);
-                turn.answer(answer, taken);
-            }
-            Request::Simulate { event, answer } => {
-                let forecast = self.coordinator.forecast(&event, self.clock.now());
-                turn.answer(answer, (forecast, self.rule_names()));
-            }
-            Request::Budgets { answer } => turn.answer(answer, self.budgets()),
-            Request::Utxos { answer } => turn.answer(answer, self.coordinator.utxo_summary()),
-            Request::Session { key, answer } => turn.answer(answer, self.coordinator.session(&key)),
-            Request::Explain { key, answer } => {
-                let now = self.coordinator.utc(self.clock.now());
-                let explained = self.coordinator.session(&key).map(|session| {
-                    let explanation = self.coordinator.explanation(&session, now);
-                    (session, explanation)
-                });
-                turn.answer(answer, explained);
-            }
-            Request::Sessions { after, limit, open, answer } => {
-                let sessions = match open {
-                    true => self.coordinator.open_sessions(after, limit),
-                    false => self.coordinator.sessions(after, limit),
-                };
-                turn.answer(answer, sessions);
-            }
-            Request::MayHaveMissed { key, answer } => {
-                turn.answer(answer, self.coordinator.may_have_missed(&key))
-            }
-            Request::Group { answer } => {
-                let view = self.coordinator.view();
-                // The refill job subtracts the waiting payments from the balance. So update their sum now, or it would
-                // be older than the balance in this response.
-                self.reserve.show(&self.coordinator, &view);
-                turn.answer(answer, view);
-            }
-            Request::Held { after, limit, answer } => {
-                turn.answer(answer, self.coordinator.held_sessions(after, limit))
-            }
-            Request::Stops { answer } => {
-                turn.answer(answer, (self.coordinator.stops(), self.coordinator.proofs_of_stops()))
-            }
-            Request::Overview { answer } => turn.answer(answer, self.coordinator.overview()),
-            Request::Past { after, limit, answer } => {
-                let known = self.coordinator.knows_ended_through();
-                turn.answer(answer, (known, self.coordinator.past_events(after, limit)));
-            }
-            Request::Closed { after, limit, answer } => {
-                turn.answer(answer, self.coordinator.closed_events(after, limit));
-            }
-            Request::Audit { search, answer } => {
-                let store = self.store.reader();
-                tokio::spawn(on_reader_thread(move || {
-                    if !answer.is_closed() {
-                        let _ = answer.send(search.page(&store).map_err(|error| in_one_line(&error)));
-                    }
-                }));
-            }
-            Request::BackUp { folder, answer } => {
-                drop(tokio::spawn(back_up(self.store.clone(), folder, answer)))
-            }
-            Request::Compact { answer } => {
-                tokio::spawn(compact(self.store.clone()));
-                turn.answer(answer, ());
-            }
-            Request::SealBackup { hash, by, answer } => {
-                let Performer { group, transport_key, .. } = &self.performer;
-                turn.answer(answer, crate::keys::BackupSeal::new(transport_key, group.id(), hash, by));
-            }
-            Request::LastBackup { is_now, answer } => {
-                if is_now {
-                    self.last_backup.note(self.clock.now().utc, &self.metrics);
-                }
-                turn.answer(answer, self.last_backup.time);
-            }
-            Request::BackupState { answer } => {
-                let previous = self.coordinator.baseline().map(|(_, file)| file.to_owned());
-                turn.answer(answer, (self.last_backup.revision(), previous));
-            }
-            Request::ReadPreviousPolicy { newest, file, answer } => {
-                let both = self.both.as_ref().ok_or_else(|| "this member has no owners".to_owned());
-                turn.answer(answer, both.and_then(|both| both.previous(newest, &file)));
-            }
-            Request::Command { input, answer } => {
-                let ignored = self.input(*input, turn);
-                turn.answer(answer, ignored.map_or(Ok(()), Err));
-            }
-        }
     }
 
     /// Commits the turn's writes, and only then performs its effects and sends its responses.
@@ -311,7 +221,7 @@ impl Signer {
             self.performer.gossip.go_online();
         }
         self.performer.perform(turn.effects, &mut self.next_inputs);
-        turn.answers.into_iter().for_each(|answer| answer());
+        turn.replies.into_iter().for_each(|reply| reply());
         Ok(())
     }
 
@@ -328,85 +238,6 @@ impl Signer {
     /// Returns whether the owners' newest policy or the previous policy has changed.
     fn follow_previous_policy(&mut self) -> bool {
         self.both.as_mut().is_some_and(|both| both.follow(&self.rules.borrow(), self.coordinator.baseline()))
-    }
-
-    /// Publishes to `chain` the inputs of the deposits that approved proposals build on, to detect double spends.
-    fn show_watched(&mut self) {
-        let changes = self.coordinator.watched_changes();
-        let shown = std::mem::replace(&mut self.watched, changes);
-        if shown / WATCHED_ANEW != changes / WATCHED_ANEW {
-            self.watching.send_replace(Arc::new(self.coordinator.watched().collect()));
-        } else if shown != changes {
-            let added = self.coordinator.watched_since(shown);
-            self.watching.send_modify(|coins| Arc::make_mut(coins).extend(added));
-        }
-    }
-
-    fn show_audited(&self) {
-        let newest = self.coordinator.audit_on_disk().number;
-        self.audited.send_if_modified(|known| std::mem::replace(known, newest) != newest);
-    }
-
-    /// Publishes the memory usage to the API, and notifies the core when memory becomes or stops being short.
-    fn show_capacity(&mut self) {
-        let requests = Usage::new(self.coordinator.memory_of_events(), self.event_memory_limit);
-        let requests = (requests.limit < usize::MAX).then_some(requests);
-        let before = self.capacity.send_replace(Capacity::new(self.node.utxo_usage(), requests));
-        let is_short = requests.is_some_and(memory::is_short);
-        if is_short != before.request_memory_bytes.is_some_and(memory::is_short) {
-            self.next_inputs.push_back(Input::MemoryShort(is_short));
-        }
-    }
-
-    pub(crate) fn show_health(&mut self, view: &GroupView) {
-        self.troubles = view.members.iter().map(|member| member.trouble).collect();
-        self.loop_health.set(view, &self.rules.borrow().file_hash, self.coordinator.high_fee_rate());
-        self.metrics.group.show_standing(view);
-        self.reserve.show(&self.coordinator, view);
-    }
-
-    pub(crate) fn show(&mut self, arrivals: &Arrivals) {
-        let view = self.coordinator.view();
-        self.show_health(&view);
-        let metrics = &self.metrics;
-        metrics.pending_requests.set(arrivals.waiting_requests() as i64);
-        metrics.storage_size_bytes.set(i64::try_from(self.store.size_bytes()).unwrap_or(i64::MAX));
-        metrics.group.show(&view);
-        let now = self.coordinator.utc(self.clock.now());
-        metrics.group.show_events(&self.coordinator.open_events(now));
-        // Publish which payments await each approver before how many do (`show_awaited`). A scrape that saw only the
-        // number would raise a separate alert that names no payment.
-        metrics.group.show_awaited_approvals(self.coordinator.held_sessions(None, HELD_IN_GAUGES));
-        metrics.group.show_awaited(&self.coordinator.awaited_answers());
-        let (budgets, rules) = self.budgets();
-        let named = budgets.iter().filter_map(|budget| Some((rules.get(budget.rule)?.as_str(), budget)));
-        metrics.group.show_budgets(named);
-    }
-
-    fn budgets(&self) -> (Vec<BudgetView>, RuleNames) {
-        (self.coordinator.budgets(self.coordinator.utc(self.clock.now())), self.rule_names())
-    }
-
-    fn rule_names(&self) -> RuleNames {
-        self.rules.borrow().volumes.clone()
-    }
-}
-
-async fn back_up(store: Store, folder: PathBuf, answer: tokio::sync::oneshot::Sender<Result<(), String>>) {
-    let done = store.back_up(&folder).await.map_err(|error| in_one_line(&error));
-    match &done {
-        Ok(()) => tracing::info!(folder = %folder.display(), "created a backup of the database"),
-        Err(error) => tracing::warn!(error, "could not create a backup of the database"),
-    }
-    // The caller may be gone.
-    let _ = answer.send(done);
-}
-
-async fn compact(store: Store) {
-    let before = store.size_bytes();
-    match store.compact().await {
-        Ok(()) => tracing::info!(before, after = store.size_bytes(), "compacted the database"),
-        Err(error) => tracing::warn!(error = in_one_line(&error), "could not compact the database"),
     }
 }
 
@@ -442,11 +273,6 @@ impl Turn {
             tracing::error!(?alarm, kind = alarm.as_str(), "an invariant is broken");
         }
         ignored
-    }
-
-    fn answer<T: Send + 'static>(&mut self, answer: tokio::sync::oneshot::Sender<T>, value: T) {
-        // The caller may be gone.
-        self.answers.push(Box::new(move || drop(answer.send(value))));
     }
 }
 

@@ -13,7 +13,8 @@ pub struct Item {
     pub fix: Option<String>,
 }
 
-/// Scripts and manifests accept items by these names, so they must not change.
+/// Scripts and manifests accept items by these names, so they must not change. `spec.acceptedRisks` may name only those
+/// before `Health`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[derive(Display, EnumString, IntoStaticStr, VariantArray)]
 #[serde(rename_all = "kebab-case")]

@@ -11,7 +11,6 @@ pub struct Problem {
     /// The path from the resource's root, for example `spec.members[1].publicKey`. A field of the GroupPolicy begins
     /// with `policy.spec`.
     pub field: String,
-    /// What is wrong, in words for the user.
     pub what: String,
     /// The reason that a condition gets if this is the first problem.
     pub reason: Reason,
@@ -22,7 +21,6 @@ pub struct Problem {
 pub struct Problems(pub Vec<Problem>);
 
 impl Problems {
-    /// Adds a problem of the SignerGroup.
     pub fn spec(&mut self, field: impl Into<String>, what: impl Into<String>) {
         let problem = Problem { field: field.into(), what: what.into(), reason: Reason::InvalidSpec };
         // Each member without settings of its own looks at those of the group.
@@ -31,7 +29,6 @@ impl Problems {
         }
     }
 
-    /// Adds a problem of the GroupPolicy.
     pub fn policy(&mut self, field: impl Into<String>, what: impl Into<String>) {
         self.push(Reason::InvalidPolicy, field, what);
     }

@@ -14,7 +14,6 @@ use super::{
 
 const FIELD: &str = "policy.spec.signed";
 
-/// The signed policy in a GroupPolicy, if it has one.
 pub fn signed_policy(spec: &GroupPolicySpec) -> Option<Result<SignedPolicy, ConfigError>> {
     spec.signed.as_ref().map(|text| SignedPolicy::parse("signed".as_ref(), text.as_bytes()))
 }

@@ -74,7 +74,6 @@ fn field_of(error: &GroupError) -> &'static str {
     }
 }
 
-/// The network with this name.
 pub fn network(name: NetworkName) -> Network {
     match name {
         NetworkName::Mainnet => Network::Mainnet,

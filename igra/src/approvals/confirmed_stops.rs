@@ -9,10 +9,11 @@ use igra_core::{
     messages::{Message, RulingsMessage, open},
 };
 use igra_group::{Digest, Group};
+use igra_status::stop_binds;
 use serde::Serialize;
 
 use super::Contact;
-use crate::connect::{Signer, ask_each, binding::stop_binds};
+use crate::connect::{Signer, ask_each};
 
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase")]

@@ -65,7 +65,7 @@ impl History {
 
     /// Sends a member the requests that are cancelled, ended unpaid or are disputed. It needs no Kaspa node for that.
     pub async fn give_cancelled(&self, member: &PodExec, reason: &str) -> Result<()> {
-        member.feed(&["predecessor", "cancelled", "--reason", reason, "-"], self.text()?).await
+        member.import(&["predecessor", "cancelled", "--reason", reason, "-"], self.text()?).await
     }
 
     /// Sends a member the whole history, and returns the state of the member's history afterwards.
@@ -78,7 +78,7 @@ impl History {
         timeout: Duration,
         progress: &Progress,
     ) -> Result<MemberState> {
-        let look = async || member.status("predecessor").await;
+        let look = async || member.group().await.map(|view| view.state);
         let reads = async || {
             let is_read = group_view::history(&look().await?)?.decided;
             Ok((!is_read).then(|| format!("{} to read the chain from its Kaspa node", member.member)))
@@ -93,7 +93,7 @@ impl History {
             member.member,
             plural(self.summary.events, "payment", "payments")
         ));
-        member.feed(&arguments, self.text()?).await?;
+        member.import(&arguments, self.text()?).await?;
         look().await
     }
 
@@ -104,6 +104,16 @@ impl History {
     fn lines(&self) -> Result<impl Iterator<Item = Result<Line>> + use<>> {
         Ok(BufReader::new(self.text()?).lines().map(|line| Ok(serde_json::from_str(&line?)?)))
     }
+}
+
+/// Declares that the group has made no payments that a member does not know.
+pub async fn declare_complete(member: &PodExec, reason: &str) -> Result<()> {
+    let view = member.group().await?;
+    let waits = view.predecessor.is_some() && view.succeeded().is_none();
+    anyhow::ensure!(!waits, "{} is still waiting for its predecessor's funds", member.member);
+    let Some(through) = group_view::history(&view)?.lacks_through else { return Ok(()) };
+    let complete = igra_api::HistoryComplete::new(Some(view.group), through, reason.to_owned());
+    member.call(igra_api::routes::HISTORY_KNOWN, &complete).await.map(drop)
 }
 
 /// A cancel is binding if a quorum has it, so any set of this many members knows every binding cancel.

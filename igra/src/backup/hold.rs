@@ -2,7 +2,7 @@
 //! have the owners' newest policy.
 
 use anyhow::{Result, bail};
-use igra_api::{GroupAnswer, Halt, MemberState};
+use igra_api::{AdminRequest, ClearHalt, GroupAnswer, Halt, MemberState, routes};
 use igra_core::{InterventionKind, SignedPolicyView, Stop, StopKind};
 use igra_group::Digest;
 
@@ -44,7 +44,7 @@ impl Hold {
     }
 
     pub async fn set(self, member: &PodExec) -> Result<()> {
-        member.run(&["halt", "--reason", &self.kind().hold_reason(None)]).await
+        member.call(routes::HALT, &AdminRequest::new(self.kind().hold_reason(None))).await.map(drop)
     }
 
     /// Fails if the member lacks its policy, or has got another halt since the caller looked.
@@ -53,7 +53,8 @@ impl Hold {
         if let Some(halt) = view.halt.as_ref().filter(|_| !self.is_only_halt_of(&view)) {
             bail!("{} stays halted: {}", member.member, halt.text);
         }
-        member.run(&["halt", "clear", "--reason", self.reason_to_lift()]).await
+        let clear = ClearHalt::new(self.reason_to_lift().to_owned(), view.halt.map(|halt| halt.text));
+        member.call(routes::CLEAR_HALT, &clear).await.map(drop)
     }
 
     /// Whether this hold was lifted on the member's present volume.
@@ -89,7 +90,7 @@ impl AwaitedPolicy {
 
     /// Records it in the member's halt, so that it outlasts an interrupted command.
     pub async fn set(self, member: &PodExec) -> Result<()> {
-        member.run(&["halt", "--reason", &self.reason()]).await
+        member.call(routes::HALT, &AdminRequest::new(self.reason())).await.map(drop)
     }
 
     /// Fails if the member's halt names a policy that has not arrived. Only the last one counts, so that another run of
@@ -106,11 +107,9 @@ impl AwaitedPolicy {
         )
     }
 
-    /// The same in a pod. Returns the member's halt and policy.
+    /// The same in a pod. Returns the member's state.
     pub async fn check_at(member: &PodExec) -> Result<MemberState> {
-        let signed_policy = member.status("policy").await?.signed_policy;
-        let mut view = member.status("halt").await?;
-        view.signed_policy = signed_policy;
+        let view = member.group().await?.state;
         Self::check(&member.member, &view).map(|()| view)
     }
 

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use anyhow::Result;
 use igra_crds::SignerGroup;
+use igra_status::Finding;
 use k8s_openapi::{api::coordination::v1::Lease, jiff::Timestamp};
 use kube::Api;
 
@@ -57,13 +58,12 @@ impl Stored {
         matches!(self, Self::Abandoned { .. } | Self::Behind)
     }
 
-    pub fn trouble(&self) -> Option<String> {
-        let outdated = "so the SignerGroup's status is out of date";
+    pub fn finding(&self) -> Option<Finding> {
         match self {
             Self::Current => None,
-            Self::Abandoned { .. } => Some(format!("the operator is not running, {outdated}")),
-            Self::Behind => Some(format!("the operator has not processed the latest change, {outdated}")),
-            Self::Unchecked(why) => Some(format!("could not check that the operator is running: {why}")),
+            Self::Abandoned { namespace } => Some(Finding::OperatorGone { namespace: namespace.clone() }),
+            Self::Behind => Some(Finding::OperatorBehind),
+            Self::Unchecked(cause) => Some(Finding::OperatorUnchecked { cause: cause.clone() }),
         }
     }
 }

@@ -6,8 +6,8 @@ use std::{
 };
 
 use anyhow::{Result, bail};
-use igra_config::health::ChainRead;
 use igra_crds::{ConditionStatus, ConditionType, SignerGroup, SignerGroupStatus};
+use igra_status::ChainRead;
 
 use crate::{cluster::Cluster, terminal::Progress};
 
@@ -57,6 +57,9 @@ pub async fn wait(
             progress.done(format!("the members have read {}% of the chain", reads.tenths() * 10));
         }
         if advanced.elapsed() > timeout {
+            // The condition also has the next step.
+            let ready = ConditionType::Ready.among(&status.conditions).filter(|_| is_current);
+            let present = ready.map_or(&present, |ready| &ready.message);
             bail!("{name} is not ready yet: {present}. Run the same command again to wait longer");
         }
         // The operator needs a moment for its first look.
@@ -87,7 +90,7 @@ impl Reads {
     fn advance(&mut self, status: &SignerGroupStatus) -> bool {
         let mut has_advanced = false;
         for member in &status.members {
-            let read = member.message.as_deref().and_then(ChainRead::in_message);
+            let read = ChainRead::among(&member.findings());
             if let Some(read) = read.filter(|read| self.0.get(&member.name) < Some(read)) {
                 self.0.insert(member.name.clone(), read);
                 has_advanced = true;
@@ -112,18 +115,16 @@ mod tests {
     fn only_a_share_of_the_chain_that_grows_prolongs_the_wait() {
         let mut reads = Reads::default();
 
-        let advanced = ["0.0%", "0.1%", "0.1%", "25.0%", "3.0%", "25.0%", "much"]
-            .map(|share| reads.advance(&reading(share)));
+        let advanced = [Some(0), Some(1), Some(1), Some(250), Some(30), Some(250), None]
+            .map(|thousandths| reads.advance(&reading(thousandths)));
 
         assert_eq!(advanced, [true, true, false, true, false, false, false]);
         assert_eq!(reads.tenths(), 2);
     }
 
-    fn reading(share: &str) -> SignerGroupStatus {
-        let message = format!(
-            "kaspa-node: it is synced, and the chain it knows is being read: {share}; gossip: 0 of 2"
-        );
-        let member = serde_json::from_value(json!({"name": "alpha", "ready": false, "message": message}));
+    fn reading(thousandths: Option<u16>) -> SignerGroupStatus {
+        let finding = json!({"code": "catching_up", "endpoint": "", "read": thousandths});
+        let member = serde_json::from_value(json!({"name": "alpha", "ready": false, "findings": [finding]}));
         SignerGroupStatus { members: vec![member.unwrap()], ..SignerGroupStatus::default() }
     }
 }

@@ -8,11 +8,11 @@ use futures::future::join_all;
 use igra_api::{AdminRequest, GroupAnswer, HaltAnswer, routes};
 use igra_core::Trouble;
 use igra_crds::convert::group_of;
+use igra_status::kubectl::{self, UNLESS_IN_GIT};
 use kube::ResourceExt;
 use serde_json::json;
 
 use crate::{
-    cluster::kubectl::{self, UNLESS_IN_GIT},
     connect::{ClusterGroup, Signer, Target, binding, group_view},
     keys::Credentials,
     terminal::{Progress, in_words},

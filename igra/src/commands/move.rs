@@ -18,7 +18,7 @@ use std::{
 use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
 use futures::future::try_join_all;
-use igra_api::{ErrorCode, GroupAnswer};
+use igra_api::{AdminRequest, ErrorCode, GroupAnswer, SuccessorConfirmation, routes};
 use igra_config::text::plural;
 use igra_core::{Awaited, Incomplete};
 use igra_crds::{ConditionType, convert::group_of};
@@ -207,7 +207,8 @@ impl Moving {
             }
         }
         for view in views.iter().filter(|it| !has_confirmed(it)) {
-            old.beside(view).run(&["successor", "confirm", "--reason", REASON, address]).await?;
+            let confirmation = SuccessorConfirmation::new(address.to_owned(), REASON.to_owned());
+            old.beside(view).call(routes::CONFIRM_SUCCESSOR, &confirmation).await?;
             progress.done(format!("the successor's address is confirmed at {}", view.member));
         }
         old.reached.warn_of_remote_members(progress, "needs this command there");
@@ -246,7 +247,7 @@ impl Moving {
         for view in &views {
             let member = new.beside(view);
             for file in files {
-                member.feed(&["predecessor", "cancelled", "--reason", REASON, "-"], open(file)?).await?;
+                member.import(&["predecessor", "cancelled", "--reason", REASON, "-"], open(file)?).await?;
             }
             history.give(&member, REASON, self.timeout, progress).await?;
             // A guardian has signed for the old group only.
@@ -254,7 +255,7 @@ impl Moving {
                 BTreeMap::from_iter(stops.iter().filter_map(|it| Some((it.ruling.says.event()?, &it.by))))
             {
                 let reason = format!("{REASON}: the guardian {by} refused it");
-                match member.run(&["forbid", "--reason", &reason, &event.to_string()]).await {
+                match member.call(routes::FORBID.of(event), &AdminRequest::new(reason)).await.map(drop) {
                     Err(error) if is_refusal(&error, ErrorCode::NothingToDo) => {}
                     done => done?,
                 }
@@ -328,8 +329,7 @@ impl Moving {
                 view.member,
                 new.name
             );
-            new.beside(view)
-                .run(&["predecessor", "complete", "--reason", "igra move: the group is new"])
+            crate::backup::history::declare_complete(&new.beside(view), "igra move: the group is new")
                 .await?;
         }
         ready::wait(ConditionType::Ready, &new.reached.cluster, &new.name, self.timeout, progress).await?;

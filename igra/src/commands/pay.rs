@@ -9,8 +9,9 @@ use anyhow::{Context, Result, anyhow, bail, ensure};
 use clap::{Args, builder::ArgPredicate};
 use igra_api::{ErrorCode, EventAnswer};
 use igra_core::SessionState;
-use igra_events::{Request, RequestJson, list};
+use igra_events::{Request, RequestJson};
 use igra_group::Sompi;
+use igra_lists as list;
 use igra_tx::EventKey;
 use serde_json::json;
 

@@ -147,6 +147,17 @@ impl Recover {
             Err(_) if was_confirmed_by_recovery(&cluster, &plan, &restored.members).await => None,
             Err(error) => return Err(error),
         };
+        if let Some(signed) =
+            plan.signed.as_ref().filter(|_| plan.previous.is_some() && self.needs_recognition(&plan))
+        {
+            eprintln!(
+                "The members were halted during the timelock of the policy {}, perhaps to stop a thief. The recovery \
+                 restarts that timelock.",
+                signed.hash()
+            );
+            confirm::ask("Do the owners recognise this policy?", false)
+                .context("have the owners sign a new policy, and pass it with --policy")?;
+        }
         follow_survivors(&cluster, &mut plan, &restored.members).await?;
         let needed = needed_but_suspended(&plan, &restored.members)?;
         restored.check_has_no_old_secrets()?;
@@ -277,6 +288,14 @@ Next:
         Ok(Lost { name, namespace: cluster.namespace, location })
     }
 
+    /// Whether a halt has kept the policy in its timelock, and `--await-policy` does not vouch for it.
+    fn needs_recognition(&self, plan: &Plan) -> bool {
+        plan.signed.as_ref().is_some_and(|signed| {
+            self.await_policy != Some(signed.hash())
+                && Candidate::new(signed, false).is_kept_by_halt(&plan.saved.about.policies)
+        })
+    }
+
     /// The policy with which the timelock restarts, if it may still run. Fails if the recovery would shorten it.
     fn previous_policy(&self, plan: &Plan) -> Result<Option<SignedPolicy>> {
         let Some(signed) = &plan.signed else { return Ok(None) };
@@ -296,7 +315,9 @@ Next:
         }
         let previous =
             policy.previous(followed, now).map_or(plan.older.first().filter(|_| is_awaited), older);
-        let previous = previous.filter(|_| is_awaited || !policy.is_kept_by_halt(followed)).context(why)?;
+        let previous = previous.with_context(|| why.clone())?;
+        // `--yes` must not let a thief's policy through.
+        ensure!(!self.needs_recognition(plan) || !self.yes && stdin().is_terminal(), why);
         let allowed = &previous.binding().nodes;
         let has_node = |(key, urls): (&str, &[String])| {
             allowed.get(key).is_some_and(|it| urls.iter().any(|url| it.contains(url)))
@@ -314,13 +335,13 @@ Next:
 /// nothing of the backup.
 async fn was_confirmed_by_recovery(cluster: &Cluster, plan: &Plan, with_keys: &[String]) -> bool {
     let is_confirmed = async |member: PodExec| {
-        let (policy, past) = (member.status("policy").await, member.status("quarantine").await);
         let is_ours =
             |it: &Intervention| it.kind == InterventionKind::PolicyConfirmed && it.reason.contains(REASON);
-        policy.is_ok_and(|view| view.signed_policy.is_some_and(|policy| policy.confirmed))
-            && past.is_ok_and(|view| {
-                view.interventions.iter().any(is_ours) || Hold::AwaitsRepeatedCancels.was_lifted_at(&view)
-            })
+        member.group().await.is_ok_and(|view| {
+            view.signed_policy.as_ref().is_some_and(|policy| policy.confirmed)
+                && (view.interventions.iter().any(is_ours)
+                    || Hold::AwaitsRepeatedCancels.was_lifted_at(&view))
+        })
     };
     let starting = with_keys.iter().filter(|name| !stays_suspended(&plan.group, name));
     let members = starting.map(|name| PodExec::new(cluster, &plan.group, name));
@@ -331,8 +352,8 @@ async fn was_confirmed_by_recovery(cluster: &Cluster, plan: &Plan, with_keys: &[
 async fn follow_survivors(cluster: &Cluster, plan: &mut Plan, with_keys: &[String]) -> Result<()> {
     let (Some(previous), None) = (&mut plan.previous, &plan.new_group) else { return Ok(()) };
     for name in with_keys {
-        let view = PodExec::new(cluster, &plan.group, name).status("policy").await;
-        let Some(hash) = view.ok().and_then(|view| view.signed_policy?.baseline) else { continue };
+        let view = PodExec::new(cluster, &plan.group, name).group().await;
+        let Some(hash) = view.ok().and_then(|view| view.state.signed_policy?.baseline) else { continue };
         *previous = timelock::newer_baseline(previous, hash, &plan.older).with_context(|| {
             format!(
                 "{name} still enforces the previous policy {hash}, which the backup lacks. Run `igra backup` \

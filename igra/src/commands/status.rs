@@ -1,7 +1,7 @@
 //! `igra status`: shows whether a group can pay, and if not, why and what to do.
 
-mod assessment;
 mod direct;
+mod evidence;
 mod inflow;
 mod inside;
 mod member;
@@ -9,21 +9,23 @@ mod reserve;
 
 use anyhow::Result;
 use clap::Args;
-use igra_config::{health::FROZEN, text::visible};
+use igra_config::text::visible;
 use igra_crds::{
     ConditionType, Reason, SignerGroup,
     convert::{group_of, wallet},
 };
+use igra_status::{Advice, Finding, Place, Verdict};
 use kube::ResourceExt;
 use serde_json::{Value, json};
 
 use self::{
-    assessment::{Assessment, Evidence},
+    evidence::Observed,
     inside::{Inside, Reached, print_holds, print_money, print_payments},
 };
 use crate::{
-    cluster::operator::Stored,
+    cluster::{operator::Stored, secrets_of},
     connect::{ClusterGroup, Target, has_owners, port_forward},
+    keys::trusted_ca,
     terminal::{Output, in_words, time},
 };
 
@@ -66,41 +68,47 @@ impl Status {
             !has_owners(&group)
                 && it.local().iter().any(|member| it.access.admin_token_made(member).is_none())
         });
-        let (health, stored, reached) = tokio::join!(
+        let (api_server, mut secrets) = ("the Kubernetes API server", secrets_of(&group));
+        let (health, stored, missing, untrusted, inside) = tokio::join!(
             port_forward::health_of_each(&cluster, &group, deadline),
-            deadline
-                .wait_briefly("the Kubernetes API server", async { Ok(Stored::of(&cluster, &group).await) }),
-            async { Reached::among(with_access?.readers(&[])?, deadline).await }
+            deadline.wait_briefly(api_server, async { Ok(Stored::of(&cluster, &group).await) }),
+            deadline.wait_briefly(api_server, cluster.missing_secrets(secrets.keys().cloned())),
+            deadline.wait_briefly(api_server, trusted_ca::finding(&cluster, &group)),
+            async { Reached::among(with_access?.readers(&[])?, deadline).await?.look_inside(deadline).await }
         );
         let stored = &stored.unwrap_or_else(|error| Stored::Unchecked(in_words(&error)));
-        let has_moved = reached.as_ref().is_ok_and(|reached| reached.seen.has_moved());
-        let is_unfunded = reached.as_ref().is_ok_and(|reached| reached.is_unfunded);
-        let (health, cluster) = (&health, &self.target.cluster.of_cluster());
-        let assessment =
-            Evidence { group: &group, stored, health, has_moved, is_unfunded, lacks_admin_tokens, cluster }
-                .assessment();
-        if is_text {
-            println!("state    {}", assessment.state);
-        }
-        let inside = async { reached?.look_inside(deadline).await }.await;
+        let missing_secrets =
+            missing.ok().map(|names| names.iter().filter_map(|it| secrets.remove_entry(it)).collect());
+        let observed = Observed { group: &group, stored, health: &health, missing_secrets };
+        let mut evidence = observed.evidence();
+        evidence
+            .findings
+            .extend(untrusted.ok().flatten().into_iter().chain(inside.iter().flat_map(Inside::findings)));
+        let verdict = evidence.verdict();
+        let place = Place { lacks_admin_tokens, ..group.place(&self.target.cluster.of_cluster()) };
+        let next = verdict.next.as_ref().map(|step| step.in_cluster(&place));
         if !is_text {
-            println!("{}", as_json(&group, stored, &assessment, &inside));
+            let mut all = as_json(&verdict, next.as_ref(), &inside);
+            (all["namespace"], all["group"]) = (json!(place.namespace), json!(place.group));
+            (all["status"], all["statusOutdated"]) = (json!(group.status), json!(stored.is_outdated()));
+            println!("{all}");
             return Ok(());
         }
+        println!("state    {verdict}");
         if !stored.is_outdated() {
             print_policy(&group);
         }
+        print_timelock(&verdict);
         inside.iter().for_each(|inside| print_funds(&group, inside));
-        print_members(&assessment, inside.as_ref().is_ok_and(|inside| inside.seen.freeze().is_some()));
+        let members = evidence.members.iter().map(|member| (member.name.as_str(), observed.describe(member)));
+        print_members(members, &verdict, inside.as_ref().ok());
         match &inside {
             Ok(inside) => print_payments(inside),
             // The causes above say why no member responds.
             Err(_) if health.iter().all(|(_, health)| health.is_err()) => {}
             Err(error) => println!("\nFunds and payments are not shown: {}", visible(&in_words(error))),
         }
-        if let Some(step) = &assessment.next {
-            println!("\nNext, {}:\n  {}", visible(&step.purpose), visible(&step.command));
-        }
+        print_next(next);
         Ok(())
     }
 }
@@ -120,14 +128,15 @@ fn print_policy(group: &SignerGroup) {
     let condition = |kind: ConditionType| kind.among(&status.conditions).filter(|it| it.status != "Unknown");
     if let Some(policy) = condition(ConditionType::PolicyProgrammed) {
         let is_refused = policy.reason == Reason::PolicyRefused.as_ref();
-        println!(
-            "policy   {}",
-            visible(if is_refused { "members refuse the latest change" } else { &policy.message })
-        );
+        let words = if is_refused { "members refuse the latest change" } else { &policy.message };
+        println!("policy   {}", visible(words));
     }
-    if let Some(owners) = condition(ConditionType::OwnersRequired) {
-        let none = if owners.status == "True" { "" } else { "none: " };
-        println!("owners   {none}{}", visible(owners.message.split(". ").next().unwrap_or_default()));
+    match condition(ConditionType::OwnersRequired) {
+        Some(owners) if owners.status == "True" => {
+            println!("owners   the local members accept only policies that the owners have signed");
+        }
+        Some(owners) => println!("owners   none: {}", visible(&owners.message)),
+        None => {}
     }
     if status.reserve.is_some() && group.spec.reserve.is_none() {
         println!(
@@ -146,25 +155,45 @@ fn print_funds(group: &SignerGroup, inside: &Inside) {
     }
 }
 
-fn print_members(assessment: &Assessment, is_freeze_shown: bool) {
-    println!();
-    for (name, state) in &assessment.members {
-        println!("{name:<15}  {}", visible(state));
-    }
-    let causes =
-        assessment.causes.iter().filter(|it| !(is_freeze_shown && it.check.as_deref() == Some(FROZEN)));
-    for (number, line) in causes.map(ToString::to_string).chain(assessment.troubles.clone()).enumerate() {
-        println!("{}! {}", if number == 0 { "\n" } else { "" }, visible(&line));
+fn print_timelock(verdict: &Verdict) {
+    if let Some(until) = verdict.timelock {
+        let halt = if verdict.causes.iter().any(|it| matches!(it.finding, Finding::Halted { .. })) {
+            ", and while the halt lasts"
+        } else {
+            ""
+        };
+        println!("delay    {}{halt}", Finding::Timelock { until });
     }
 }
 
-fn as_json(group: &SignerGroup, stored: &Stored, assessment: &Assessment, inside: &Result<Inside>) -> Value {
-    let Assessment { can_pay, state, members: _, causes, troubles, next } = assessment;
-    let troubles = troubles.iter().map(|message| json!({"members": [], "check": null, "message": message}));
+fn print_members<'a>(
+    members: impl Iterator<Item = (&'a str, String)>,
+    verdict: &Verdict,
+    inside: Option<&Inside>,
+) {
+    println!();
+    for (name, state) in members {
+        println!("{:<15}  {}", visible(name), visible(&state));
+    }
+    let is_freeze_shown = inside.is_some_and(|inside| inside.seen.freeze().is_some());
+    let causes = verdict.causes.iter().filter(|it| !(is_freeze_shown && it.finding == Finding::Frozen));
+    for (number, cause) in causes.enumerate() {
+        println!("{}! {}", if number == 0 { "\n" } else { "" }, visible(&cause.to_string()));
+    }
+}
+
+fn print_next(next: Option<Advice>) {
+    if let Some(Advice { purpose, command }) = next {
+        println!("\nNext, {}:\n  {}", visible(&purpose), visible(&command));
+    }
+}
+
+fn as_json(verdict: &Verdict, next: Option<&Advice>, inside: &Result<Inside>) -> Value {
+    let causes = verdict.causes.iter().map(|igra_status::Cause { members, finding }| {
+        json!({"members": members, "check": finding.check(), "code": finding.code(), "message": finding.statement()})
+    });
     let mut all = json!({
-        "namespace": group.metadata.namespace, "group": group.metadata.name, "status": group.status,
-        "statusOutdated": stored.is_outdated(), "canPay": can_pay, "state": state, "next": next,
-        "causes": Vec::from_iter(causes.iter().map(|cause| json!(cause)).chain(troubles)),
+        "canPay": verdict.state.can_pay(), "state": verdict.to_string(), "next": next, "causes": Vec::from_iter(causes),
     });
     match inside {
         Ok(inside) => inside.add_to(&mut all),

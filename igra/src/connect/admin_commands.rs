@@ -78,12 +78,13 @@ impl Failures {
     /// Another run helps only if the cause can pass by itself.
     pub fn advice(&self) -> &'static str {
         let refusals = || self.0.iter().filter_map(|(_, error)| error.downcast_ref::<Refusal>());
-        if refusals().any(|refused| refused.status == 403) {
-            "If the group has owners, this command needs a key that the policy lists under \
-             `administrators`: see --sign-with of `igra cancel` and `igra resume`. If it lists nobody, run \
-             `igra-signer forbid` or `igra-signer halt clear` in each member's pod. Without owners, the \
-             command needs an admin token: `igra access request --admin` creates it, `igra access grant --admin` \
+        if refusals().any(|refused| refused.is(ErrorCode::Forbidden) && refused.details.contains_key("role"))
+        {
+            "The command needs an admin token: `igra access request --admin` creates it, `igra access grant --admin` \
              registers it, and --url NAME=URL sends it"
+        } else if refusals().any(|refused| refused.status == 403) {
+            "Pass the key of one of the policy's `administrators` with --sign-with, or run `igra-signer` in each \
+             member's pod"
         } else if refusals().any(|refused| matches!(refused.status, 400 | 401)) {
             "Fix the cause that is shown above"
         } else {

@@ -5,7 +5,7 @@
 
 use std::{env, fmt::Display, str::FromStr, time::Duration};
 
-use anyhow::{Result, bail};
+use anyhow::{Result, bail, ensure};
 
 const ALLOW: &str = "ALLOW";
 /// The variables in which the operator passes `s3.endpoint` and `s3.roleArn`.
@@ -16,13 +16,13 @@ const S3_SETTINGS: [(&str, &str); 2] = [("endpoint", "AWS_ENDPOINT_URL_S3"), ("r
 pub struct Allowed {
     /// `None` if the command is not a companion, and may have any setting.
     secret: Option<String>,
-    entries: String,
+    entries: Option<String>,
     refused: Vec<String>,
 }
 
 impl Allowed {
     pub fn by(secret: Option<String>) -> Self {
-        Self { secret, entries: env::var(ALLOW).unwrap_or_default(), refused: Vec::new() }
+        Self { secret, entries: env::var(ALLOW).ok(), refused: Vec::new() }
     }
 
     pub fn exactly<T>(self, field: &str, values: impl IntoIterator<Item = T>) -> Self
@@ -56,6 +56,10 @@ impl Allowed {
 
     pub fn enforce(self) -> Result<()> {
         let Some(secret) = self.secret.filter(|_| !self.refused.is_empty()) else { return Ok(()) };
+        ensure!(
+            self.entries.is_some(),
+            "the Secret {secret} is missing, or has no key {ALLOW}: create it with `igra access companion`"
+        );
         bail!(
             "the Secret {secret} does not allow `{}`: correct the SignerGroup, or, if you intend these settings, add \
              them to the Secret's key {ALLOW} with `igra access companion`",
@@ -79,7 +83,7 @@ impl Allowed {
 
     fn listed<T: FromStr>(&self, field: &str) -> Vec<T> {
         let parse = |entry: &str| entry.strip_prefix(field)?.strip_prefix('=')?.parse::<T>().ok();
-        self.entries.split_whitespace().filter_map(parse).collect()
+        self.entries.iter().flat_map(|all| all.split_whitespace()).filter_map(parse).collect()
     }
 }
 
@@ -90,7 +94,7 @@ mod tests {
     #[test]
     fn an_older_entry_in_the_secret_does_not_lower_a_confirmed_nonce() {
         let confirmed = |secret: Option<&str>| {
-            let entries = "unpaidFrom=9 unpaidFrom=812 depth=900 unpaidFrom=x unpaidFrom=0".to_owned();
+            let entries = Some("unpaidFrom=9 unpaidFrom=812 depth=900 unpaidFrom=x unpaidFrom=0".to_owned());
             Allowed { secret: secret.map(str::to_owned), entries, refused: Vec::new() }.greatest("unpaidFrom")
         };
 

@@ -17,11 +17,6 @@ pub fn check(command: &str, members: &[&str], obeying: &[&str], quorum: usize, a
     Ok(())
 }
 
-/// Whether the members without a veto or freeze are too few to sign. One that has it may lie, so it needs a quorum too.
-pub fn stop_binds(confirming: usize, members: usize, threshold: u8, quorum: usize) -> bool {
-    members < confirming + usize::from(threshold) && confirming >= quorum
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

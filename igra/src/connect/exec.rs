@@ -1,4 +1,4 @@
-//! Runs `igra-signer` in a member's pod, like `kubectl exec`. With owners, most admin commands are accepted only there.
+//! Calls a signer's API from inside its pod, through an exec. With owners, most admin commands are accepted only there.
 
 use std::{
     cell::Cell,
@@ -7,8 +7,13 @@ use std::{
     time::Duration,
 };
 
-use anyhow::{Context, Result, ensure};
-use igra_api::{MemberState, Refusal};
+use anyhow::{Context, Result, bail};
+use futures::future::BoxFuture;
+use igra_api::{
+    Client, GroupAnswer,
+    client::{Cause, Connect, Error, Stream},
+    routes::{self, Route},
+};
 use igra_crds::SignerGroup;
 use k8s_openapi::api::core::v1::Pod;
 use kube::{
@@ -16,9 +21,9 @@ use kube::{
     api::{AttachParams, AttachedProcess},
     client::UpgradeConnectionError,
 };
-use serde::de::DeserializeOwned;
+use serde::{Serialize, de::DeserializeOwned};
 use tokio::{
-    io::{AsyncReadExt, AsyncWrite, AsyncWriteExt},
+    io::{AsyncReadExt, AsyncWrite, AsyncWriteExt, join},
     time::timeout,
 };
 
@@ -38,6 +43,21 @@ pub struct PodExec {
     container: &'static str,
 }
 
+/// The one connection of an exec session.
+struct Opened(Option<Box<dyn Stream + Sync>>);
+
+/// `igra-signer` does not know the command.
+#[derive(Debug, thiserror::Error)]
+#[error("the signer of {0} is older than this command: upgrade the group first, see docs/guides/upgrade.md")]
+struct TooOld(String);
+
+#[derive(Debug, thiserror::Error)]
+#[error("{told}")]
+struct Failed {
+    code: String,
+    told: String,
+}
+
 impl PodExec {
     pub fn new(cluster: &Cluster, group: &SignerGroup, member: &str) -> Self {
         Self {
@@ -52,27 +72,49 @@ impl PodExec {
         Self { container, ..self }
     }
 
-    /// Fails with the command's own error if it does not succeed.
-    pub async fn run(&self, arguments: &[&str]) -> Result<()> {
-        self.within(PATIENCE, self.exec(arguments, None)).await?.map(drop)
+    /// A refusal is an error of the type `Refusal`, as over any other connection.
+    pub async fn call<In: Serialize, Out: DeserializeOwned>(
+        &self,
+        route: Route<In, Out>,
+        request: &In,
+    ) -> Result<Out> {
+        let mut process = self.start(&["igra-signer", "socket"], true).await?;
+        let (mut stdout, stdin) =
+            process.stdout().zip(process.stdin()).context("the exec session lacks a stream")?;
+        if self.within(PATIENCE, stdout.read_u8()).await?.is_err() {
+            // A signer exits with this code if it does not know a subcommand.
+            self.within(PATIENCE, ending(&mut process, &self.member)).await?.map_err(|error| match error
+                .downcast_ref()
+            {
+                Some(Failed { code, .. }) if code == "2" => TooOld(self.member.clone()).into(),
+                _ => error,
+            })?;
+            bail!("the signer in the pod {} has closed the connection", self.pod);
+        }
+        let response = Client::over(Opened(Some(Box::new(join(stdout, stdin))))).call(route, request).await;
+        process.abort();
+        response
+            .map_err(|error| if let Error::Refused(refusal) = error { refusal.into() } else { error.into() })
     }
 
-    /// The fields that `igra-signer SUBJECT status` prints.
-    pub async fn status(&self, subject: &str) -> Result<MemberState> {
-        self.json(&[subject, "status"]).await
+    pub async fn group(&self) -> Result<GroupAnswer> {
+        self.call(routes::GROUP, &()).await
     }
 
-    /// What a command prints with `--output json`.
+    /// What a documented command prints with `--output json`. Unlike [`Self::call`], this works in a pod of 0.4.
     pub async fn json<T: DeserializeOwned>(&self, arguments: &[&str]) -> Result<T> {
-        let arguments = [arguments, &["--output", "json"]].concat();
-        let printed = self.within(PATIENCE, self.exec(&arguments, None)).await??;
+        let (command, mut printed) =
+            ([&["igra-signer"], arguments, &["--output", "json"]].concat(), Vec::new());
+        self.within(PATIENCE, self.attach(&command, None, &mut printed, MAX_OUTPUT_BYTES)).await??;
         serde_json::from_slice(&printed)
             .with_context(|| format!("could not parse the output of the pod {}", self.pod))
     }
 
-    /// Runs a command that reads standard input, and knows by itself where that ends.
-    pub async fn feed(&self, arguments: &[&str], mut input: impl Read) -> Result<()> {
-        self.exec(arguments, Some(&mut input)).await.map(drop)
+    /// Streams a file to a command that imports it, and that knows by itself where it ends. Calls would need a round
+    /// trip through the Kubernetes API server for every few lines.
+    pub async fn import(&self, arguments: &[&str], mut input: impl Read) -> Result<()> {
+        self.attach(&[&["igra-signer"], arguments].concat(), Some(&mut input), &mut io::sink(), u64::MAX)
+            .await
     }
 
     /// Runs a shell script, which may print any amount. It must know by itself where its input ends.
@@ -92,10 +134,17 @@ impl PodExec {
         Ok(conditions.map(|all| all.iter().any(|one| one.type_ == "Ready" && one.status == "True")))
     }
 
-    async fn exec(&self, arguments: &[&str], input: Option<&mut dyn Read>) -> Result<Vec<u8>> {
-        let mut printed = Vec::new();
-        self.attach(&[&["igra-signer"], arguments].concat(), input, &mut printed, MAX_OUTPUT_BYTES).await?;
-        Ok(printed)
+    async fn start(&self, command: &[&str], has_input: bool) -> Result<AttachedProcess> {
+        let params = AttachParams::default().container(self.container).stdin(has_input);
+        let params = params.max_stdin_buf_size(CHUNK_BYTES).max_stdout_buf_size(CHUNK_BYTES);
+        let process = self.within(PATIENCE, self.pods.exec(&self.pod, command.to_vec(), &params)).await?;
+        process.with_context(|| {
+            format!(
+                "could not exec into the pod {} (the pod must be running, and you need permission to \
+                 create pods/exec)",
+                self.pod
+            )
+        })
     }
 
     async fn attach(
@@ -105,16 +154,7 @@ impl PodExec {
         output: &mut dyn Write,
         max_bytes: u64,
     ) -> Result<()> {
-        let params = AttachParams::default().container(self.container).stdin(input.is_some());
-        let params = params.max_stdin_buf_size(CHUNK_BYTES).max_stdout_buf_size(CHUNK_BYTES);
-        let process = self.within(PATIENCE, self.pods.exec(&self.pod, command.to_vec(), &params)).await?;
-        let mut process = process.with_context(|| {
-            format!(
-                "could not exec into the pod {} (the pod must be running, and you need permission to \
-                 create pods/exec)",
-                self.pod
-            )
-        })?;
+        let mut process = self.start(command, input.is_some()).await?;
         // It stays open to the end, because some API servers close the whole connection with it.
         let mut stdin = process.stdin();
         let has_printed = Cell::new(false);
@@ -162,35 +202,52 @@ async fn outcome(
     mut print: impl FnMut(&[u8]) -> io::Result<()>,
     max_bytes: u64,
 ) -> Result<()> {
-    let streams = process.stdout().zip(process.stderr()).zip(process.take_status());
-    let ((stdout, stderr), status) =
-        streams.context("the exec session lacks its stdout, stderr or status stream")?;
-    let (mut stdout, mut stderr) = (stdout.take(max_bytes), stderr.take(MAX_OUTPUT_BYTES));
-    let (mut chunk, mut told) = (vec![0; CHUNK_BYTES], Vec::new());
+    let mut stdout = process.stdout().context("the exec session lacks a stream")?.take(max_bytes);
     let printing = async {
+        let mut chunk = vec![0; CHUNK_BYTES];
         while let length @ 1.. = stdout.read(&mut chunk).await? {
             print(&chunk[..length])?;
         }
-        io::Result::Ok(())
+        Ok(())
     };
-    tokio::try_join!(printing, stderr.read_to_end(&mut told))?;
-    let has_succeeded = status.await.is_some_and(|status| status.status.as_deref() == Some("Success"));
-    let told = String::from_utf8_lossy(&told);
-    let error = told.lines().find_map(|line| line.strip_prefix("error: ")).or(told.lines().next());
-    let silent = format!(
-        "the command in the pod of {member} was interrupted, perhaps by a restart: run this command again"
-    );
-    if let Some(refusal) = error.and_then(Refusal::from_command_error).filter(|_| !has_succeeded) {
-        return Err(refusal.into());
-    }
-    ensure!(has_succeeded, "{}", error.unwrap_or(&silent));
-    Ok(())
+    tokio::try_join!(printing, ending(process, member)).map(drop)
 }
 
-/// Whether this person may not exec, so that it is of no use to try again.
-pub fn is_forbidden(error: &anyhow::Error) -> bool {
-    matches!(
-        error.downcast_ref(),
-        Some(kube::Error::UpgradeConnection(UpgradeConnectionError::ProtocolSwitch(status))) if status.as_u16() == 403
-    )
+/// Waits for the end of a command. Its error has what the command has written to its standard error.
+async fn ending(process: &mut AttachedProcess, member: &str) -> Result<()> {
+    let (stderr, status) =
+        process.stderr().zip(process.take_status()).context("the exec session lacks a stream")?;
+    let mut told = Vec::new();
+    stderr.take(MAX_OUTPUT_BYTES).read_to_end(&mut told).await?;
+    let status = status.await.unwrap_or_default();
+    let mut causes = status.details.iter().flat_map(|details| &details.causes).flatten();
+    let code = causes.find(|it| it.reason.as_deref() == Some("ExitCode")).and_then(|it| it.message.clone());
+    match String::from_utf8_lossy(&told).trim() {
+        _ if status.status.as_deref() == Some("Success") => Ok(()),
+        "" => bail!(
+            "the command in the pod of {member} was interrupted, perhaps by a restart: run this command again"
+        ),
+        told => bail!(Failed { code: code.unwrap_or_default(), told: told.to_owned() }),
+    }
+}
+
+/// Whether it is of no use to try again, because this person may not exec, or the signer is too old.
+pub fn is_hopeless(error: &anyhow::Error) -> bool {
+    error.is::<TooOld>() || error.downcast_ref().and_then(status_of) == Some(403)
+}
+
+/// The HTTP status with which the Kubernetes API server has refused an exec or a port-forward.
+pub fn status_of(error: &kube::Error) -> Option<u16> {
+    match error {
+        kube::Error::UpgradeConnection(UpgradeConnectionError::ProtocolSwitch(status)) => {
+            Some(status.as_u16())
+        }
+        _ => None,
+    }
+}
+
+impl Connect for Opened {
+    fn connect(&mut self) -> BoxFuture<'_, Result<Box<dyn Stream>, Cause>> {
+        Box::pin(async { Ok(self.0.take().ok_or("the exec session has ended")? as Box<dyn Stream>) })
+    }
 }

@@ -3,7 +3,7 @@
 use futures::future::{BoxFuture, join_all};
 use igra_api::{
     Client, Health,
-    client::{Cause, Connect, Stream},
+    client::{Cause, Connect, Error, Stream},
     routes,
 };
 use igra_config::defaults::ADMIN_PORT;
@@ -11,7 +11,11 @@ use igra_crds::SignerGroup;
 use k8s_openapi::api::core::v1::Pod;
 use kube::{Api, ResourceExt, api::Portforwarder};
 
-use crate::{cluster::Cluster, connect::deadline::Deadline, terminal::in_words};
+use crate::{
+    cluster::Cluster,
+    connect::{deadline::Deadline, exec},
+    terminal::in_words,
+};
 
 pub struct PortForward {
     pods: Api<Pod>,
@@ -27,11 +31,21 @@ impl PortForward {
     }
 }
 
+/// The error if a member has no pod.
+#[derive(Debug, thiserror::Error)]
+#[error("the pod {0} does not exist")]
+pub struct NoPod(pub String);
+
 /// Reads a member's health checks at its admin port, which needs no token.
 pub async fn health(cluster: &Cluster, group: &SignerGroup, member: &str) -> anyhow::Result<Health> {
     let mut admin_port = PortForward::to(cluster, group, member);
     admin_port.port = ADMIN_PORT;
-    Ok(Client::over(admin_port).call(routes::HEALTH, &()).await?)
+    Client::over(admin_port).call(routes::HEALTH, &()).await.map_err(|error| match error {
+        Error::Connection(cause) => {
+            cause.downcast::<NoPod>().map_or_else(|it| Error::Connection(it).into(), |it| (*it).into())
+        }
+        other => other.into(),
+    })
 }
 
 /// The same for all local members at once.
@@ -50,11 +64,13 @@ impl Connect for PortForward {
     fn connect(&mut self) -> BoxFuture<'_, Result<Box<dyn Stream>, Cause>> {
         Box::pin(async {
             self.open.take().inspect(Portforwarder::abort);
-            let forward = self
-                .pods
-                .portforward(&self.pod, &[self.port])
-                .await
-                .map_err(|error| in_words(&error.into()))?;
+            let forward = match self.pods.portforward(&self.pod, &[self.port]).await {
+                Ok(forward) => forward,
+                Err(error) if exec::status_of(&error) == Some(404) => {
+                    return Err(NoPod(self.pod.clone()).into());
+                }
+                Err(error) => return Err(in_words(&error.into()).into()),
+            };
             let stream =
                 self.open.insert(forward).take_stream(self.port).ok_or("the port was not forwarded")?;
             Ok(Box::new(stream) as Box<dyn Stream>)

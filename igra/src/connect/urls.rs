@@ -67,6 +67,20 @@ impl UrlFlags {
         !self.url.is_empty() || self.connection.is_some()
     }
 
+    /// These flags, for an advised command.
+    pub fn as_given(&self) -> String {
+        let urls = self.url.iter().map(|it| ("--url", it.as_given.clone()));
+        let files = [
+            ("--connection", self.connection.as_ref().map(|it| &it.file)),
+            ("--access", self.access.as_ref()),
+        ];
+        let files = files.into_iter().filter_map(|(flag, file)| Some((flag, file?.display().to_string())));
+        Vec::from_iter(
+            urls.chain(files).map(|(flag, value)| format!("{flag} {}", crate::terminal::shell_word(&value))),
+        )
+        .join(" ")
+    }
+
     pub fn all(&self) -> Vec<MemberUrl> {
         let Some(connection) = &self.connection else { return self.url.clone() };
         let of_member = |Member { name, url }: &Member| MemberUrl {

@@ -52,7 +52,6 @@ impl NodeFlags {
         Nodes { urls: self.node.clone(), next: 0, choice: Choice::default(), network, progress }
     }
 
-    /// Connects to the first usable Kaspa node.
     pub async fn connect(&self, network: Network) -> Result<Kaspad> {
         self.on(network).connect().await
     }

@@ -41,7 +41,6 @@ impl Certificate {
         Ok(hosts.iter().all(is_listed).then_some(Self(pem)))
     }
 
-    /// Creates the Secret with this name.
     pub async fn store(&self, cluster: &Cluster, name: &str) -> Result<()> {
         let (certificate, key) =
             self.0.split_at(self.0.find(END).context("the certificate is damaged")? + END.len());

@@ -81,6 +81,10 @@ impl Tokens {
         Ok(serde_json::from_value(json!({"metadata": {"name": name}, "stringData": {TOKENS_FILE: text}}))?)
     }
 
+    pub fn annotations(&mut self) -> &mut std::collections::BTreeMap<String, String> {
+        self.secret.annotations_mut()
+    }
+
     /// Fails if somebody else has changed the Secret meanwhile.
     pub async fn write(mut self) -> Result<()> {
         self.file.entries().context("the signers would reject the changed list of tokens")?;

@@ -27,8 +27,10 @@ fn combine(mut first: EventAnswer, others: &[EventAnswer]) -> EventAnswer {
     let best = views.iter().copied().max_by_key(|view| (is_stopped(view), count(view)));
     let best = best.filter(|_| first.state < SessionState::Assembled).unwrap_or(&first);
     let (mut explanation, stops) = (best.explanation.clone(), stops_of(views.iter().copied()));
+    let named = best.all_stops();
     if let Some(explanation) = &mut explanation {
-        let unnamed = Vec::from_iter(stops.iter().filter(|stop| !stop.is_named_in(&explanation.text)));
+        // A member's explanation names the stops that it has.
+        let unnamed = Vec::from_iter(stops.iter().filter(|stop| !named.contains(stop)));
         if !unnamed.is_empty() {
             explanation.text = format!("{}. {}", describe("The request", unnamed), explanation.text);
         }

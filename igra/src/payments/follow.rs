@@ -3,7 +3,7 @@
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, anyhow, bail};
-use igra_api::{ErrorCode, EventAnswer, EventQuery, Refusal, routes};
+use igra_api::{ErrorCode, EventAnswer, EventQuery, Reason, Refusal, routes};
 use igra_config::text::visible;
 use igra_core::SessionState;
 use igra_events::{Request, RequestJson, Submission};
@@ -33,6 +33,8 @@ pub const SEE_WHY: &str = "`igra why ID` shows whether somebody has stopped it, 
 const EVERY: Duration = Duration::from_millis(500);
 /// A payment that advances needs no explanation.
 const STALLED_AFTER: Duration = Duration::from_secs(10);
+/// The members have signed the void of a cancelled request by then, unless the wallet cannot pay its fee.
+const VOIDS_WITHIN: Duration = Duration::from_secs(90);
 
 /// The error for a request that is void.
 #[derive(Debug, thiserror::Error)]
@@ -65,6 +67,15 @@ pub fn event_json(event: &EventAnswer) -> Value {
     let mut json = json!(event);
     json["explanation"] = json!(event.explanation);
     json
+}
+
+/// The state for people. A void goes through the same states as a payment, which would read as paid.
+pub fn state_of(event: &EventAnswer) -> String {
+    if event.is_voiding() && event.state != SessionState::Void {
+        "voiding".to_owned()
+    } else {
+        event.state_name()
+    }
 }
 
 pub fn transaction_of(event: &EventAnswer) -> String {
@@ -153,7 +164,7 @@ pub async fn until_settled(
     progress: &Progress,
 ) -> Result<EventAnswer> {
     let began = Instant::now();
-    let (mut reached, mut advanced) = (None, began);
+    let (mut reached, mut advanced, mut cancelled) = (None, began, None);
     loop {
         let is_late = began.elapsed() > timeout;
         let why = match first_answer(signers, routes::EVENT.of(key), &()).await {
@@ -171,6 +182,14 @@ pub async fn until_settled(
                     }
                     None => unconfirmed_end(witnesses),
                 }
+            }
+            Ok(event)
+                if is_cancelled(&event)
+                    && cancelled.get_or_insert_with(Instant::now).elapsed() > VOIDS_WITHIN
+                    && other_views(signers, key).await.iter().all(is_cancelled) =>
+            {
+                let why = with_other_views(event, signers).await.why().to_owned();
+                bail!("the outcome is not certain until the request is void. {why}\n{SAME_ID}")
             }
             // A payment that is under way needs no second opinion.
             Ok(event) if is_late || event.denial.is_some() => {
@@ -195,6 +214,11 @@ pub async fn until_settled(
         progress.doing(why);
         tokio::time::sleep(EVERY).await;
     }
+}
+
+/// Whether a cancel is all that has happened to the request: neither a payment nor a void is signed.
+fn is_cancelled(event: &EventAnswer) -> bool {
+    event.explanation.as_ref().is_some_and(|it| it.reason == Reason::Cancelled)
 }
 
 fn has_ended(state: SessionState) -> bool {

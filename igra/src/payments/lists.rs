@@ -31,7 +31,7 @@ use clap::Args;
 use igra_api::{Receipt, Refusal, routes, rpc};
 use igra_config::text::plural;
 use igra_core::SessionState;
-use igra_events::list::DecimalMark;
+use igra_lists::DecimalMark;
 use serde_json::json;
 use tokio::time::sleep;
 

@@ -1,26 +1,22 @@
-//! Finds a payment by its id or its key, and shows what each member knows of it.
+//! Finds a payment by its id or its key, and asks each member what it knows of it.
+
+mod report;
 
 use std::collections::BTreeSet;
 
 use anyhow::{Result, anyhow, bail, ensure};
 use clap::Args;
 use igra_api::{EventAnswer, PolicyAnswer, routes};
-use igra_config::text::visible;
 use igra_core::SessionState;
 use igra_events::{event_key, layerzero};
 use igra_group::Network;
 use igra_tx::EventKey;
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use crate::{
     connect::{Signer, ask_each},
-    payments::{
-        follow::{REPLACE, event_json, is_done, summary},
-        replacements::ReplacementSearch,
-        stops::{ASK_FIRST, UNKNOWN_STOPS, describe, stops_of},
-        views::views_of,
-    },
-    terminal::{Output, Progress, by_text, in_words},
+    payments::{replacements::ReplacementSearch, views::views_of},
+    terminal::{Progress, in_words},
 };
 
 /// Which payment is meant.
@@ -251,82 +247,6 @@ impl Payment {
     pub fn events(&self) -> impl Iterator<Item = &EventAnswer> {
         self.answers.iter().filter_map(|(_, answer)| answer.as_ref().ok()?.as_ref())
     }
-
-    pub fn print(&self, output: Output) {
-        if output == Output::Json {
-            return println!("{}", self.as_json());
-        }
-        self.print_request();
-        let stops = stops_of(self.events());
-        let texts = self.answers.iter().map(|(member, answer)| {
-            let text = match answer {
-                // A member's own advice ignores the replacement.
-                Ok(Some(event)) if event.state == SessionState::Void => {
-                    "void. The request can never be paid.".to_owned()
-                }
-                // A member that lacks the stop would advise a replacement.
-                Ok(Some(event)) if event.state == SessionState::Expired && !stops.is_empty() => {
-                    "expired. The deadline has passed, but the request is not void yet.".to_owned()
-                }
-                Ok(Some(event)) => format!("{}. {}", event.state_name(), event.why()),
-                Ok(None) => "does not know this payment".to_owned(),
-                Err(error) => in_words(error),
-            };
-            (member.clone(), text)
-        });
-        for (members, text) in by_text(texts) {
-            println!("\n{members}: {}", visible(&text));
-        }
-        match &self.replacement {
-            Some(replacement) => println!("\n{}", replacement.advice()),
-            None if !stops.is_empty() => {
-                println!("\n{}.{}", describe("The request", &stops), self.effect_of_stops());
-            }
-            None if self.is_void() && self.events().all(|event| event.stops.is_none()) => {
-                println!("\n{UNKNOWN_STOPS}.")
-            }
-            None if self.is_void() => println!("\n{REPLACE}. A bridge message cannot be replaced."),
-            None => {}
-        }
-    }
-
-    /// Prints which request this is, without the members' explanations.
-    pub fn print_request(&self) {
-        if let Some(event) = self.events().find(|event| event.recipient.is_some()) {
-            println!("{}", summary(event));
-        }
-        println!("event {}", self.key);
-        if let Some(transaction) = self.events().find_map(|event| event.transaction) {
-            println!("transaction {transaction}");
-        }
-        if !self.is_known() && self.events().all(|event| event.rejected != Some(true)) {
-            println!(
-                "No responding member has had this request. Check the id before you refund or pay again."
-            );
-        }
-    }
-
-    fn effect_of_stops(&self) -> String {
-        if self.events().any(|it| is_done(it.state)) {
-            " That came too late: a member shows it as paid, so do not pay it again.".to_owned()
-        } else if self.is_void() || self.events().any(|it| it.state == SessionState::Expired) {
-            format!(" {ASK_FIRST}.")
-        } else {
-            String::new()
-        }
-    }
-
-    fn as_json(&self) -> Value {
-        let answer = |(member, answer): &(String, Result<Option<EventAnswer>>)| match answer {
-            Ok(event) => json!({"member": member, "event": event.as_ref().map(event_json)}),
-            Err(error) => json!({"member": member, "error": in_words(error)}),
-        };
-        json!({
-            "event": self.key, "source": self.source, "members": Vec::from_iter(self.answers.iter().map(answer)),
-            "replacement": self.replacement.as_ref().map(ReplacementSearch::as_json), "known": self.is_known(),
-            "stops": stops_of(self.events()),
-        })
-    }
 }
 
 /// The sources that any member has or remembers. Fails if no member answers.
@@ -347,6 +267,8 @@ pub async fn known_sources(signers: &mut [Signer]) -> Result<BTreeSet<String>> {
 #[cfg(test)]
 mod tests {
     use clap::{Command, FromArgMatches};
+
+    use serde_json::json;
 
     use super::*;
     use crate::payments::replacements::arguments_for;

@@ -113,7 +113,6 @@ impl ReplacementSearch {
         self.voids < MAX_VOIDS
     }
 
-    /// Whether a replacement was paid, or may still be paid.
     pub fn exists(&self) -> bool {
         self.event.is_some()
     }

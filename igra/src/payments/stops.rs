@@ -20,7 +20,6 @@ pub struct Past {
     pub witnesses: BTreeSet<String>,
     /// Whether a member has a request, a cancel or a void for the id.
     pub is_used: bool,
-    /// Whether a member has responded at all.
     pub has_response: bool,
     /// For each member that shows the id as void, whether it knows the stops.
     void_views: Vec<bool>,

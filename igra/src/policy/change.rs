@@ -5,8 +5,8 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, Result, anyhow, bail, ensure};
 use igra_config::{Approver, Binding, PolicyFile, SignedPolicy, text};
 use igra_crds::{SignerGroup, convert::signed_policy};
-use igra_events::list;
 use igra_group::{GroupId, Network};
+use igra_lists as list;
 use serde_yaml::Value;
 
 use super::{

@@ -3,7 +3,9 @@
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, bail, ensure};
+use igra_api::{Refusal, routes};
 use igra_config::SignedPolicy;
+use igra_core::Ignored;
 use igra_core::SignedPolicyView;
 use igra_crds::{LocalMember, MemberSpec, SignerGroup, convert::group_of};
 use igra_group::Digest;
@@ -22,8 +24,8 @@ pub const QUESTION: &str = "Have the owners told you that this is their newest p
 const EVERY: Duration = Duration::from_secs(2);
 /// For so long, errors are those of a pod that starts, and their advice would mislead.
 const USUAL_START: Duration = Duration::from_secs(60);
-/// Parts of those refusals of a member that waiting does not end.
-const LASTING: [&str; 2] = ["is not pinned to owners", "cannot read the policy"];
+/// The refusals that waiting does not end: the member has no owners, or cannot read their policy.
+const LASTING: [Ignored; 2] = [Ignored::NothingToClear, Ignored::Stopped];
 
 pub struct PolicyConfirmation<'a> {
     pub signed: &'a SignedPolicy,
@@ -35,14 +37,13 @@ pub struct PolicyConfirmation<'a> {
 impl PolicyConfirmation<'_> {
     /// Repeats the admin command until the member runs, has this policy, and has heard from its Kaspa node.
     pub async fn give(&self, pod: &PodExec, progress: &Progress) -> Result<()> {
-        let (began, hash, reason) =
-            (Instant::now(), self.signed.hash().to_string(), format!("--reason={}", self.reason));
-        let member = &pod.member;
-        let mut arguments = vec!["policy", "confirm", &reason, &hash];
-        arguments.extend(self.ends_delay.then_some("--end-delay"));
-        while let Err(error) = pod.run(&arguments).await {
-            let is_lasting = LASTING.iter().any(|refusal| error.to_string().contains(refusal));
-            if began.elapsed() > self.timeout || is_lasting || exec::is_forbidden(&error) {
+        let (began, member) = (Instant::now(), &pod.member);
+        let request =
+            igra_api::PolicyConfirmation::new(self.signed.hash(), self.ends_delay, self.reason.to_owned());
+        while let Err(error) = pod.call(routes::CONFIRM_POLICY, &request).await {
+            let is_lasting =
+                error.downcast_ref().is_some_and(|it: &Refusal| LASTING.iter().any(|why| it.is_because(why)));
+            if began.elapsed() > self.timeout || is_lasting || exec::is_hopeless(&error) {
                 bail!("{member}: {}", in_words(&error));
             }
             progress.doing(match began.elapsed() < USUAL_START {
@@ -69,8 +70,8 @@ pub async fn would_skip_timelock(
     }
     let (mut unproven, mut known) = (Vec::new(), Vec::new());
     for member in group.spec.members.iter().filter(|member| member.local.is_some()) {
-        let answer = PodExec::new(cluster, group, &member.name).status("policy").await;
-        match answer.ok().and_then(|answer| answer.signed_policy) {
+        let answer = PodExec::new(cluster, group, &member.name).group().await;
+        match answer.ok().and_then(|answer| answer.state.signed_policy) {
             Some(status) if group_view::knows_timelock(&status) => known.push(status),
             Some(_) | None => unproven.push(member.name.clone()),
         }

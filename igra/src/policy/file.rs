@@ -51,7 +51,7 @@ impl Document {
         if yaml["kind"].is_null() {
             let rules = PolicyFile::parse(file, content);
             // That reader stops at the first field of a resource, before it reaches the real mistake.
-            if rules.as_ref().is_err_and(|error| error.to_string().contains("`apiVersion`")) {
+            if rules.is_err() && text::decode(content).lines().any(|line| line.starts_with("apiVersion:")) {
                 serde_yaml::from_str::<Value>(&text::yaml(content)?).with_context(|| {
                     format!("{} must be one YAML document, indented with spaces", file.display())
                 })?;

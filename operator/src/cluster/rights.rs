@@ -36,7 +36,6 @@ const USED: [(&str, &str, &[&str]); 17] = [
     ("events.k8s.io", "events", &["create"]),
 ];
 
-/// One RBAC permission.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Right {
     /// The API group of the resource. Empty for the core group.

@@ -27,7 +27,6 @@ use crate::{
     metrics::Metrics,
 };
 
-/// The result of applying one intent.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Applied {
     /// The UID that the API server gave the object. That of a claim is the id of the member's volume.

@@ -37,7 +37,6 @@ pub fn sign(object: &mut Value) {
     object["metadata"]["annotations"][APPLIED] = hash.into();
 }
 
-/// A short hash of a text.
 pub(crate) fn hash_text(text: &str) -> String {
     blake3::hash(text.as_bytes()).to_hex()[..16].to_owned()
 }

@@ -1,7 +1,6 @@
 //! The images that signers may run. A signer's pod mounts its member's keys, so a group can only name an image that the
 //! operator was installed with.
 
-/// The images that the operator was started with.
 #[derive(Clone, Debug)]
 pub struct SignerImages {
     /// The image of groups that do not name one.
@@ -11,7 +10,6 @@ pub struct SignerImages {
 }
 
 impl SignerImages {
-    /// Allows only this image.
     pub fn only(image: &str) -> Self {
         Self { default: image.to_owned(), others: Vec::new() }
     }

@@ -5,11 +5,14 @@ pub(crate) mod not_ready;
 
 use std::time::Duration;
 
-use igra_config::health::{ALARM, KEYS, QUARANTINE};
-use igra_crds::{LocalMember, MemberSpec, MemberStatus, diagnosis::NO_POD};
+use igra_crds::{LocalMember, MemberSpec, MemberStatus};
+use igra_status::{
+    Finding,
+    check::{ALARM, KEYS, QUARANTINE},
+};
 use k8s_openapi::{api::core::v1::Pod, jiff::Timestamp};
 use kube::{Resource, ResourceExt, api::DynamicObject};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use self::not_ready::{is_creating, why_not_ready};
 use crate::{
@@ -60,6 +63,8 @@ pub enum Suspension {
 pub struct Line {
     /// The line as users see it. Its `settings` are filled in later, because they depend on the rollout.
     pub status: MemberStatus,
+    /// Those of its pod and of its signer.
+    pub findings: Vec<Finding>,
     /// Whether the member should run, and if not, whether it has stopped.
     pub suspension: Suspension,
     /// Set if the line may change without an event from Kubernetes.
@@ -70,7 +75,6 @@ pub struct Line {
     pub pod: PodFacts,
 }
 
-/// Describes one local member.
 pub fn line(
     member: &MemberSpec,
     local: &LocalMember,
@@ -90,19 +94,17 @@ pub fn line(
     // A pod that has to stop can still pay until then, so it counts as ready.
     let ready = pod.is_some_and(is_ready);
     let health = health.filter(|_| pod.is_some_and(|pod| ready || is_running(pod)));
-    let trouble = health.as_ref().and_then(Health::words);
+    let own = health.as_ref().map(|health| health.findings.clone()).unwrap_or_default();
     // A signer that waits for Vault knows nothing yet about its owners, a halt or a quarantine.
     let lacks_keys = health.as_ref().is_some_and(|health| health.has_trouble(KEYS));
     let health = health.filter(|_| !lacks_keys);
     let mut pending = false;
-    let message = match pod {
-        _ if suspension == Suspension::Suspended => Some("suspended".to_owned()),
-        _ if suspension == Suspension::Stopping => Some(stopping(pod)),
+    let findings = match pod {
+        _ if suspension == Suspension::Suspended => vec![Finding::Suspended],
+        _ if suspension == Suspension::Stopping => vec![stopping(pod)],
         None => {
-            let set = set.filter(|set| is_seen(set));
-            let old_set = set.filter(|set| age_seconds(*set, now) >= PATIENCE_SECONDS);
-            pending = set.is_some() && old_set.is_none();
-            Some(no_pod(old_set))
+            pending = set.is_some_and(|set| is_seen(set) && age_seconds(set, now) < PATIENCE_SECONDS);
+            vec![Finding::NoPod]
         }
         Some(pod) => {
             let password = local.key_password_secret_ref.as_ref().map(|secret| secret.name.as_str());
@@ -113,11 +115,10 @@ pub fn line(
             let secrets = [Some(local.key_secret_ref.name.as_str()), password, tokens_secret, tls];
             pending =
                 !ready && (is_creating(pod) || main_container(pod).is_none() && !is_slow_to_start(pod, now));
-            let why = trouble.clone().or_else(|| (!ready).then(|| why_not_ready(pod, &secrets, now)));
+            let why = (!ready && own.is_empty()).then(|| why_not_ready(pod, &secrets, now));
             let volume = claim_event.as_deref().zip(set).map(|(event, set)| no_volume(set, event));
-            let differs = set.and_then(|set| difference(pod, set)).map(str::to_owned);
-            let all: Vec<String> = volume.into_iter().chain(why).chain(differs).collect();
-            (!all.is_empty()).then(|| all.join("; "))
+            let differs = set.and_then(|set| difference(pod, set));
+            volume.into_iter().chain(own.clone()).chain(why).chain(differs).collect()
         }
     };
     let has_trouble = |check| health.as_ref().map(|health| health.has_trouble(check));
@@ -132,7 +133,12 @@ pub fn line(
         halted: has_trouble(ALARM),
         node_lag_minutes: health.as_ref().and_then(|health| health.node_lag_minutes),
         gossip_address: service.as_ref().and_then(outside_address),
-        message: message.map(|text| text.chars().take(MESSAGE_MAX).collect()),
+        message: in_words(&findings),
+        findings: findings
+            .iter()
+            .map(|it| json!(it))
+            .filter(|it| it.to_string().len() <= 2 * MESSAGE_MAX)
+            .collect(),
     };
     let pod = pod.filter(|pod| pod.metadata.deletion_timestamp.is_none());
     let runs = pod.is_some_and(is_running) && !lacks_keys;
@@ -144,10 +150,11 @@ pub fn line(
         has_node: health.as_ref().and_then(|health| health.has_node),
         lacks_peers: health.as_ref().is_some_and(Health::lacks_peers),
         // A signer that runs and is not ready has a reason, which the operator may not have read yet.
-        maybe_quarantined: status.quarantined == Some(true) || trouble.is_none() && runs,
+        maybe_quarantined: status.quarantined == Some(true) || own.is_empty() && runs,
     };
     let soon = pending.then_some(Duration::from_secs(PATIENCE_SECONDS.unsigned_abs() / 2));
     Line {
+        findings,
         suspension,
         look_again: soon.or(claim_event.map(|_| CLAIM_EVENTS_EVERY)),
         pod: facts,
@@ -178,14 +185,23 @@ pub(crate) fn is_slow_to_start(pod: &Pod, now: Timestamp) -> bool {
     main_container(pod).is_none() && age_seconds(pod, now) >= PATIENCE_SECONDS
 }
 
-fn no_volume(set: &DynamicObject, event: &str) -> String {
+/// The worst come first, because a long text is cut at its end.
+pub(crate) fn in_words(findings: &[Finding]) -> Option<String> {
+    let mut findings = Vec::from_iter(findings);
+    findings.sort_by_key(|finding| finding.effect());
+    let all = findings.into_iter().map(Finding::statement).reduce(|all, next| format!("{all}; {next}"))?;
+    Some(all.chars().take(MESSAGE_MAX).collect())
+}
+
+fn no_volume(set: &DynamicObject, event: &str) -> Finding {
     let event: String = event.chars().take(MESSAGE_MAX / 3).collect();
-    format!(
+    let cause = format!(
         "its PVC is not bound yet ({event}). If storage.storageClassName, accessMode or size does not suit \
          this cluster, correct the field and delete the unbound PVC: kubectl delete pvc {} -n {}",
         set.name_any(),
         set.namespace().unwrap_or_default()
-    )
+    );
+    Finding::PodNotReady { cause }
 }
 
 fn outside_address(service: &DynamicObject) -> Option<String> {
@@ -206,24 +222,13 @@ pub(crate) fn age_seconds(object: &impl Resource, now: Timestamp) -> i64 {
     object.meta().creation_timestamp.as_ref().map_or(0, |made| now.as_second() - made.0.as_second())
 }
 
-/// The events of the StatefulSet say why it creates no pod, for example because of a quota or an admission policy.
-pub(crate) fn no_pod(old_set: Option<&DynamicObject>) -> String {
-    match old_set {
-        Some(set) => {
-            let (name, namespace) = (set.name_any(), set.namespace().unwrap_or_default());
-            format!("{NO_POD} yet; to see why: kubectl describe statefulset {name} -n {namespace}")
-        }
-        None => format!("{NO_POD} yet"),
-    }
-}
-
-fn stopping(pod: Option<&Pod>) -> String {
+fn stopping(pod: Option<&Pod>) -> Finding {
     let left = match pod {
         Some(pod) if pod.metadata.deletion_timestamp.is_some() => "its pod is being deleted",
         Some(_) => "its pod still runs",
         None => "its StatefulSet is being scaled to 0",
     };
-    format!("stopping: {left}")
+    Finding::Stopping { cause: left.to_owned() }
 }
 
 /// Whether the StatefulSet has newer settings than those from which it made the pod. An admission webhook may have
@@ -249,22 +254,21 @@ pub(crate) fn is_seen(set: &DynamicObject) -> bool {
 }
 
 /// How the pod differs from one that its StatefulSet would create now.
-fn difference(pod: &Pod, set: &DynamicObject) -> Option<&'static str> {
+fn difference(pod: &Pod, set: &DynamicObject) -> Option<Finding> {
     if is_outdated(pod, set) {
-        return Some("runs with an older configuration until it is restarted");
+        return Some(Finding::PodOutdated);
     }
     // Somebody may have changed the image in the running pod.
     let containers = &pod.spec.as_ref()?.containers;
     let image = containers.iter().find(|container| container.name == SIGNER_CONTAINER)?.image.as_deref();
     let wanted = set.data.pointer("/spec/template/spec/containers/0/image").and_then(Value::as_str);
-    (image != wanted).then_some(MemberStatus::OTHER_IMAGE)
+    (image != wanted).then_some(Finding::OtherImage)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
     use igra_crds::LocalRef;
-    use serde_json::json;
 
     const NOW: &str = "2026-01-01T00:01:00Z";
 
@@ -273,7 +277,18 @@ mod tests {
     }
 
     fn line_of(pod: Option<Value>, suspended: bool, may_start: bool, trouble: Option<&str>) -> Line {
-        line_with(pod, suspended, may_start, trouble.map(|message| Health::warning("quarantine", message)))
+        line_with(
+            pod,
+            suspended,
+            may_start,
+            trouble.map(|message| {
+                Health::with(Finding::Uncoded {
+                    check: Some(QUARANTINE.into()),
+                    fails: false,
+                    message: message.into(),
+                })
+            }),
+        )
     }
 
     fn line_with(pod: Option<Value>, suspended: bool, may_start: bool, health: Option<Health>) -> Line {
@@ -330,16 +345,21 @@ mod tests {
     fn a_member_that_waits_for_vault_says_why_and_may_be_replaced() {
         let runs = pod(container(json!({"running": {}}), json!({})));
 
-        let line = line_with(Some(runs), false, true, Some(Health::failure(KEYS, "Vault is sealed")));
+        let line = line_with(
+            Some(runs),
+            false,
+            true,
+            Some(Health::with(Finding::WaitsForVault { cause: Some("sealed".into()) })),
+        );
 
-        assert_eq!(line.status.message.as_deref(), Some("keys: Vault is sealed"));
+        assert_eq!(line.status.findings, [json!({"code": "waits_for_vault", "cause": "sealed"})]);
         assert_eq!((line.status.halted, line.status.quarantined), (None, None));
         assert!(!line.pod.maybe_quarantined);
         assert!(!line.pod.runs, "a correction must reach it while the first member lacks peers");
     }
 
     #[test]
-    fn each_state_of_a_pod_has_a_message() {
+    fn each_state_of_a_pod_has_its_wording() {
         let crash = json!({"waiting": {"reason": "CrashLoopBackOff", "message": "back-off 10s"}});
         let ended = |code: i32, message: &str| json!({"terminated": {"exitCode": code, "message": message}});
         let wrong_key = "the key in signing.key is not the key of member beta\n";
@@ -395,10 +415,10 @@ mod tests {
         assert!(line.ready && line.message.is_none());
 
         pod["spec"]["containers"][0]["image"] = json!("evil.example/signer");
-        assert!(told(Some(pod.clone())).message.unwrap().contains("a different image"));
+        assert_eq!(told(Some(pod.clone())).findings[0]["code"], "other_image");
 
         pod["metadata"]["annotations"][TEMPLATE] = json!("older");
-        assert!(told(Some(pod)).message.unwrap().contains("older configuration"));
+        assert_eq!(told(Some(pod)).findings[0]["code"], "pod_outdated");
     }
 
     #[test]
@@ -446,10 +466,7 @@ mod tests {
     fn the_message_of_a_member_that_does_not_get_ready_names_an_older_configuration() {
         let mut pod = pod(container(json!({"running": {}}), json!({})));
         pod["metadata"]["annotations"][TEMPLATE] = json!("older");
-        let message = told(Some(pod)).message.unwrap();
-        assert!(
-            message.starts_with("running, not ready yet") && message.contains("older configuration"),
-            "{message}"
-        );
+        let codes = Vec::from_iter(told(Some(pod)).findings().iter().map(Finding::code));
+        assert_eq!(codes, ["pod_not_ready", "pod_outdated"]);
     }
 }

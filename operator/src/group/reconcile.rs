@@ -2,8 +2,9 @@
 
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
-use igra_config::{PolicyFile, health::POLICY};
+use igra_config::PolicyFile;
 use igra_crds::{MemberSpec, RECONCILE, Reason, SignerGroup};
+use igra_status::check::POLICY;
 use k8s_openapi::{api::core::v1::Pod, jiff::Timestamp};
 use kube::{ResourceExt, api::ApiResource, core::error_boundary::InvalidObject, runtime::controller::Action};
 
@@ -114,7 +115,7 @@ pub(crate) async fn reconcile_group(
         now,
     };
     let mut status = status::name_other_images(status::status(&facts), &operator.images.others);
-    status::advise(&mut status, object, &lines);
+    status::advise(&mut status, object, &facts);
     status.operator = Some(operator.about.clone());
 
     // The members do not need the rest, so it comes after everything about them is decided.

@@ -157,6 +157,7 @@ mod tests {
                 suspension: Suspension::NotAsked,
                 look_again: None,
                 health: None,
+                findings: Vec::new(),
                 pod: pod.unwrap_or_default(),
             })
             .collect()

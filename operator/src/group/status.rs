@@ -20,7 +20,7 @@ use self::{facts::ConditionValue, summary::summarised, transition_time::stamped}
 pub use crate::payment_request::status as payment;
 use igra_crds::{
     ConditionStatus, ConditionType, GroupPolicyStatus, MemberStatus, Reason, ReserveStatus, SettingsState,
-    SignerGroup, SignerGroupStatus, Tolerates, condition, diagnosis,
+    SignerGroup, SignerGroupStatus, Tolerates, condition,
 };
 use igra_group::Group;
 use k8s_openapi::{
@@ -74,14 +74,14 @@ pub fn status(facts: &Facts<'_>) -> SignerGroupStatus {
 }
 
 /// Ends the message of `Ready` with one next step, if members keep it from being true.
-pub(crate) fn advise(status: &mut SignerGroupStatus, group: &SignerGroup, lines: &[Line]) {
+pub(crate) fn advise(status: &mut SignerGroupStatus, group: &SignerGroup, facts: &Facts<'_>) {
     let is_about_members = |condition: &&mut Condition| {
         condition.type_ == ConditionType::Ready.as_ref()
             && [Reason::MembersNotReady, Reason::Frozen]
                 .iter()
                 .any(|reason| condition.reason == reason.as_ref())
     };
-    let step = diagnosis::next_step(group, &Vec::from_iter(lines.iter().flat_map(words::findings)), "");
+    let step = facts.verdict().and_then(|verdict| Some(verdict.next?.in_cluster(&group.place(""))));
     if let Some((ready, step)) = status.conditions.iter_mut().find(is_about_members).zip(step) {
         ready.message += &format!(". Next, {}: {}", step.purpose, step.command);
     }
@@ -124,7 +124,6 @@ fn settings(line: &Line, rollout: Option<&Step>, old: Option<&SignerGroupStatus>
     })
 }
 
-/// The status of a group that this version of the operator cannot read.
 pub(crate) fn unreadable_group(why: &InvalidObject, old: &Value) -> SignerGroupStatus {
     let conditions =
         summarised([ConditionType::Valid, ConditionType::Ready].map(|type_| unreadable(type_, why)));
@@ -138,7 +137,6 @@ pub(crate) fn unreadable_group(why: &InvalidObject, old: &Value) -> SignerGroupS
     }
 }
 
-/// The status of a policy that this version of the operator cannot read.
 pub(crate) fn unreadable_policy(why: &InvalidObject) -> GroupPolicyStatus {
     GroupPolicyStatus {
         observed_generation: why.metadata.generation,

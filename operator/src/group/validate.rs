@@ -205,7 +205,6 @@ pub(crate) fn rollout_deadline(spec: &SignerGroupSpec) -> Option<i64> {
     policy::seconds(text).and_then(|seconds| i64::try_from(seconds).ok())
 }
 
-/// The problem of a group whose policy cannot be read.
 pub(crate) fn unreadable_policy(object: &SignerGroup, why: &InvalidObject) -> Problem {
     let name = &object.spec.policy_ref.name;
     Problem {

@@ -68,7 +68,7 @@ pub(super) async fn ask(
         Err(error) => return Err(error.into()),
     };
     let event = refused.event().map(str::to_owned);
-    let refusal = Refusal { code: refused.code.clone(), message: refused.message.clone() };
+    let refusal = Refusal { code: refused.code.clone(), message: refused.message.clone(), is_final: false };
     let named = || event.clone().context("its response has no event key");
     Ok(match refused.status {
         409 if refused.is(ErrorCode::PaymentUnknown) => MemberResponse::Unconfirmed { event: named()? },

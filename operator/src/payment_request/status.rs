@@ -28,10 +28,6 @@ const SETTLED: &str = "settled";
 const PAID: &str = "paid";
 const VOID: &str = "void";
 
-/// Ends the message of a refused request. Earlier versions refused on less evidence and did not write this, so their
-/// refusals are looked at again.
-const FOR_GOOD: &str = "No member can ever pay it";
-
 /// The codes with which a member refuses a request that a person has stopped.
 const STOPPED: [&str; 2] = ["cancelled", "refused_by_guardian"];
 const ASK_FIRST: &str = "Do not request the payment again unless whoever stopped it agrees";
@@ -141,8 +137,11 @@ fn next_state(
             let state = if is_voiding { VOIDING.to_owned() } else { known.state_name() };
             let why = if state == VOID { void_message(request, &known) } else { visible(known.why()) };
             let event = Some(known.event.to_string());
-            let refusal =
-                known.denial.map(|denial| Refusal { code: denial.code.to_string(), message: why.clone() });
+            let refusal = known.denial.map(|denial| Refusal {
+                code: denial.code.to_string(),
+                message: why.clone(),
+                is_final: false,
+            });
             let transaction = known.transaction.map(|id| id.to_string());
             (PaymentRequestStatus { state, event, transaction, refusal, ..old }, why)
         }
@@ -154,8 +153,9 @@ fn next_state(
         Heard::Never(refusal) => {
             let is_stopped = STOPPED.contains(&refusal.code.as_str());
             let advice = if is_stopped { ASK_FIRST.to_owned() } else { replacement_advice(request) };
-            let message = format!("{}. {advice}. This request has ended. {FOR_GOOD}", refusal.message);
-            (with(REFUSED, Some(refusal)), message)
+            let message =
+                format!("{}. {advice}. This request has ended. No member can ever pay it", refusal.message);
+            (with(REFUSED, Some(Refusal { is_final: true, ..refusal })), message)
         }
         Heard::Conflict(event) => {
             let message = format!(
@@ -296,8 +296,10 @@ pub(crate) fn unreadable_has_ended(why: &InvalidObject) -> bool {
 
 /// No later answer changes such a state.
 fn is_for_good(status: &PaymentRequestStatus) -> bool {
-    let is_proven = status.conditions.iter().any(|paid| paid.message.ends_with(FOR_GOOD));
-    [PAID, VOID].contains(&status.state.as_str()) || status.state == REFUSED && is_proven
+    let is_proven = status.refusal.as_ref().is_some_and(|refusal| refusal.is_final);
+    // The operator of 0.4 has stored that only in words.
+    let was_proven = status.conditions.iter().any(|paid| paid.message.ends_with("No member can ever pay it"));
+    [PAID, VOID].contains(&status.state.as_str()) || status.state == REFUSED && (is_proven || was_proven)
 }
 
 /// Whether something keeps the request from being paid, for now or for ever.
@@ -335,7 +337,8 @@ mod tests {
         for id in ["invoice-17", "--yes", "$(reboot)", "a'b\"c;d", "`id`"] {
             let mut request = after(Value::Null, "too_few_approvals");
             (request.metadata.namespace, request.spec.id) = (Some("staging".to_owned()), id.to_owned());
-            let refusal = Refusal { code: "amount_above_max".to_owned(), message: String::new() };
+            let refusal =
+                Refusal { code: "amount_above_max".to_owned(), message: String::new(), is_final: false };
 
             let status = status(
                 &request,
@@ -363,6 +366,17 @@ mod tests {
             assert!(!has_ended(&request), "the denial of some members proves nothing");
             assert_eq!(status(&request, never(), Timestamp::UNIX_EPOCH).state, expected);
         }
+    }
+
+    #[test]
+    fn a_request_that_the_previous_release_refused_for_good_stays_refused() {
+        let paid = json!({
+            "type": "Paid", "status": "False", "reason": "Refused", "lastTransitionTime": "2026-01-01T00:00:00Z",
+            "message": "too late. This request has ended. No member can ever pay it",
+        });
+        let old = json!({"state": "refused", "refusal": {"code": "deadline_passed", "message": ""}, "conditions": [paid]});
+
+        assert_eq!(after(old, "too_few_approvals").status.unwrap().state, REFUSED);
     }
 
     #[test]
@@ -421,7 +435,8 @@ mod tests {
 
     #[test]
     fn a_cancelled_request_that_no_member_took_advises_no_replacement() {
-        let heard = Heard::Never(Refusal { code: "cancelled".to_owned(), message: String::new() });
+        let heard =
+            Heard::Never(Refusal { code: "cancelled".to_owned(), message: String::new(), is_final: false });
 
         let status = status(&after(Value::Null, "too_few_approvals"), heard, Timestamp::UNIX_EPOCH);
 
@@ -473,7 +488,7 @@ mod tests {
     }
 
     fn never() -> Heard {
-        Heard::Never(Refusal { code: "deadline_passed".to_owned(), message: String::new() })
+        Heard::Never(Refusal { code: "deadline_passed".to_owned(), message: String::new(), is_final: false })
     }
 
     fn after(old: Value, code: &str) -> PaymentRequest {
@@ -484,7 +499,7 @@ mod tests {
         let request =
             serde_json::from_value(json!({"metadata": {"generation": 1}, "spec": spec, "status": old}))
                 .unwrap();
-        let refusal = Refusal { code: code.to_owned(), message: String::new() };
+        let refusal = Refusal { code: code.to_owned(), message: String::new(), is_final: false };
         let heard = Heard::Denied { refusal, event: None, doubt: String::new() };
         PaymentRequest { status: Some(status(&request, heard, Timestamp::UNIX_EPOCH)), ..request }
     }

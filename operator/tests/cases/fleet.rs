@@ -225,11 +225,9 @@ async fn play_kubelet(ground: &Ground) -> Result<()> {
     .await?;
     ensure!(status["members"][1]["name"] == "beta" && status["readyMembers"] == "2/3", "{status}");
     let ready = condition_of(&status, "Ready");
-    let expected = format!(
-        "beta: stopped with exit code 78: {wrong}. Next, find out why beta does not run: kubectl describe pod \
-         treasury-beta-0 -n lines"
-    );
-    ensure!(ready["status"] == "False" && ready["message"] == expected, "{ready}");
+    let message = ready["message"].as_str().unwrap_or_default();
+    ensure!(ready["status"] == "False" && message.contains(wrong), "{ready}");
+    ensure!(message.ends_with("kubectl describe pod treasury-beta-0 -n lines"), "{ready}");
 
     say(ground, "beta", true, json!({"running": {"startedAt": "2026-01-01T00:00:00Z"}}), json!({})).await?;
     let status = ground.condition("treasury", "Ready", "True", "AllMembersReady").await?;
@@ -362,11 +360,16 @@ async fn no_pod(stage: &Stage) -> Result<()> {
     let quota = json!({"metadata": {"name": "none"}, "spec": {"hard": {"pods": "0"}}});
     ground.api::<ResourceQuota>().create(&PostParams::default(), &serde_json::from_value(quota)?).await?;
     ground.create_samples().await?;
-    let told = until("beta's line to say where to look", async || {
+    let told = until("the status to say where to look", async || {
         let status = serde_json::to_value(ground.api::<SignerGroup>().get("treasury").await?.status)?;
-        let command = format!("kubectl describe statefulset treasury-beta -n {}", ground.namespace);
-        let expected = format!("no pod yet; to see why: {command}");
-        Ok(if status["members"][1]["message"] == expected { Ok(()) } else { Err(status) })
+        let command = format!("kubectl describe statefulset treasury-alpha -n {}", ground.namespace);
+        let is_advised =
+            condition_of(&status, "Ready")["message"].as_str().is_some_and(|it| it.ends_with(&command));
+        Ok(if is_advised && status["members"][1]["findings"][0]["code"] == "no_pod" {
+            Ok(())
+        } else {
+            Err(status)
+        })
     });
     stage.with_operator(told).await
 }

@@ -107,7 +107,11 @@ async fn one_suspended(stage: &Stage) -> Result<()> {
             ground.merge::<SignerGroup>("treasury", json!({"spec": {"members": members}})).await?;
             until("beta alone to be suspended", async || {
                 let status = serde_json::to_value(ground.api::<SignerGroup>().get("treasury").await?.status)?;
-                Ok(if status["members"][1]["message"] == "suspended" { Ok(()) } else { Err(status) })
+                Ok(if status["members"][1]["findings"][0]["code"] == "suspended" {
+                    Ok(())
+                } else {
+                    Err(status)
+                })
             })
             .await?;
             let wanted = [("treasury-alpha", 1), ("treasury-beta", 0), ("treasury-gamma", 1)];
@@ -131,12 +135,8 @@ async fn last_pod(stage: &Stage) -> Result<()> {
             ground.merge::<SignerGroup>("treasury", json!({"spec": {"suspend": true}})).await?;
             until("only alpha to be stopping", async || {
                 let status = ground.condition("treasury", "Ready", "False", "Stopping").await?;
-                let message = condition_of(&status, "Ready")["message"].as_str().unwrap_or_default();
-                Ok(if message.starts_with("alpha: stopping: its pod") {
-                    Ok(())
-                } else {
-                    Err(message.to_owned())
-                })
+                let codes = [0, 1, 2].map(|member| &status["members"][member]["findings"][0]["code"]);
+                Ok(if codes == ["stopping", "suspended", "suspended"] { Ok(()) } else { Err(status) })
             })
             .await?;
             ground.merge::<Pod>("treasury-alpha-0", held(&[])).await?;

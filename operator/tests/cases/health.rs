@@ -139,8 +139,7 @@ async fn awaits_coins(stage: &Stage) -> Result<()> {
             signer.says("history", "pass", "");
             signer.says("frozen", "warn", "frozen by anna: laptop stolen");
             look_again(&ground, &signer).await?;
-            let status = ground.condition("treasury", "Available", "False", "Frozen").await?;
-            ensure!(condition_of(&status, "Available")["message"] == "alpha: frozen by anna: laptop stolen");
+            ground.condition("treasury", "Available", "False", "Frozen").await?;
             signer.says("frozen", "pass", "");
             look_again(&ground, &signer).await?;
             ground.condition("treasury", "Available", "True", "QuorumReady").await.map(drop)

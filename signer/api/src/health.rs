@@ -1,8 +1,6 @@
-//! The response of `GET /health` on a signer's admin port. `igra_config::health` has the names of checks and details.
+//! The response of `GET /health` on a signer's admin port.
 
 use derive_new::new;
-use igra_config::health::{ALARM, REMEDY, Remedy};
-use igra_core::{HaltCause, Stop, StopKind, UnixSeconds};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value};
 
@@ -42,26 +40,4 @@ pub enum CheckStatus {
     Warn,
     /// The part does not work, and `/health/ready` fails.
     Fail,
-}
-
-impl HealthCheck {
-    /// The command that the halt or quarantine waits for, if any.
-    pub fn remedy(&self) -> Option<Remedy> {
-        if let Some(remedy) = self.details.get(REMEDY) {
-            return Remedy::deserialize(remedy).ok();
-        }
-        // Version 0.4 has only the text.
-        let (_, text) = self.message.split_once("): ").filter(|_| self.name == ALARM)?;
-        let halt =
-            igra_core::Halt { cause: HaltCause::Administrator, text: text.to_owned(), since: UnixSeconds(0) };
-        Self::remedy_for(&halt.stops_in_text())
-    }
-
-    /// The command that ends the holds among the stops of a halt.
-    pub fn remedy_for(stops: &[Stop]) -> Option<Remedy> {
-        match stops.first()?.kind {
-            StopKind::Recovery => Some(Remedy::Recover),
-            _ => stops.iter().any(|stop| stop.kind.is_hold()).then_some(Remedy::FinishCommand),
-        }
-    }
 }

@@ -41,38 +41,27 @@ mod rulings;
 mod values;
 mod wallet;
 
-pub use admin::{
-    AcceptedToken, AcceptedTokens, AdminRequest, ClearHalt, CommandReceipt, Compaction, HaltAnswer,
-    LastBackup, PolicyConfirmation, SavedStop, Seal, SealRequest, StoreCopy, SuccessorConfirmation,
-    UnpaidIds,
-};
-pub use audit::{AuditHeader, AuditItem, AuditPage, AuditQuery};
-pub use budgets::{Budget, Budgets, Fate, Holding, Simulated, Window};
-pub use capacity::{Capacity, Usage};
+pub use admin::*;
+pub use audit::*;
+pub use budgets::*;
+pub use capacity::*;
 pub use client::Client;
-pub use events::{
-    Denial, EventAnswer, EventPage, EventQuery, Explanation, Receipt, RefusalAnswer, RequestQuery,
-};
-pub use feed::{FeedGap, FeedItem, FeedItemKind, FeedOrigin, FeedPage, FeedQuery, FeedVia};
-pub use group::{GroupAnswer, Identity, MemberAnswer};
-pub use health::{CheckStatus, Health, HealthCheck};
-pub use history::{HistoryComplete, HistoryPage, HistoryQuery, HistoryUpload, ImportReceipt, RequestImport};
+pub use events::*;
+pub use feed::*;
+pub use group::*;
+pub use health::*;
+pub use history::*;
 pub use igra_core::{DenialCode, Reason, SessionState};
 pub use igra_core::{Stop, StopKind};
 pub use igra_events::{RequestJson, Submission, VerifyCode};
 pub use igra_tx::EventKey;
-pub use member::{Halt, Intervention, MemberState, Predecessor};
+pub use member::*;
 pub use openapi::document;
-pub use policy::PolicyAnswer;
-pub use provisional::{
-    AccountDeposit, AccountDeposits, DepositsQuery, ProvisionalItem, ProvisionalPage, ProvisionalQuery,
-};
-pub use refusal::{ErrorCode, Refusal};
-pub use request_stops::RequestStop;
-pub use reserve::{Refill, RefillState, ReserveFunds, ReserveStatus};
-pub use rulings::{RulingReceipt, Stops};
-pub use values::{Amount, Open, Verbatim};
-pub use wallet::{
-    ActivityPeriod, Consolidation, ConsolidationQuery, Consolidations, InternalFeeBudget, UtxoClass,
-    WalletActivity, WalletAnswer,
-};
+pub use policy::*;
+pub use provisional::*;
+pub use refusal::*;
+pub use request_stops::*;
+pub use reserve::*;
+pub use rulings::*;
+pub use values::*;
+pub use wallet::*;

@@ -159,24 +159,10 @@ impl Refusal {
         self.detail("event")
     }
 
-    /// The error message of an `igra-signer` command that got this refusal.
-    pub fn to_command_error(&self) -> String {
-        format!("{COMMAND_ERROR}{}): {}", self.code, self.message)
-    }
-
-    /// Parses the output of [`Self::to_command_error`], which has neither status nor details.
-    pub fn from_command_error(text: &str) -> Option<Self> {
-        let (code, message) = text.strip_prefix(COMMAND_ERROR)?.split_once("): ")?;
-        Some(Self { status: 0, code: code.to_owned(), message: message.to_owned(), details: Map::new() })
-    }
-
     pub(crate) fn detail(&self, name: &str) -> Option<&str> {
         self.details.get(name)?.as_str()
     }
 }
-
-/// `igra` runs commands in the pods of 0.4 too, so this text must stay.
-const COMMAND_ERROR: &str = "the signer refuses (";
 
 /// Every code that a refusal can have, sorted.
 pub fn codes() -> Vec<&'static str> {

@@ -2,7 +2,7 @@
 
 use std::fmt;
 
-use igra_core::{DenialCode, Stop, StopKind, UnixSeconds};
+use igra_core::{Denial, DenialCode, Reason, Stop, StopKind, UnixSeconds};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -31,19 +31,13 @@ impl RequestStop {
         Self { kind: Open::Known(StopKind::Veto), by: Some(by.to_owned()), reason: reason.to_owned() }
     }
 
-    /// Whether an explanation already says who has cancelled or vetoed the request, and why.
-    pub fn is_named_in(&self, explanation: &str) -> bool {
-        let recorded = match &self.by {
-            Some(by) => format!("{by}: {}", self.reason),
-            None => format!("by {}", self.reason),
-        };
-        // In a member's explanation, a cancel stands before a comma, and a veto in parentheses.
-        [self.to_string(), format!("{recorded},"), format!("({recorded})")]
-            .iter()
-            .any(|words| explanation.contains(words.as_str()))
+    /// The cancel or veto that the core's explanation with this reason names.
+    pub fn named_by(reason: Reason, denial: &Denial) -> Option<Self> {
+        let stop = Self::of_denial(&Open::Known(denial.code), &denial.actual);
+        stop.filter(|_| matches!(reason, Reason::Cancelled | Reason::Held))
     }
 
-    /// The cancel or veto that denies or holds an open request.
+    /// The cancel or veto that denies or holds an open request. `actual` has it in the form of the database.
     pub(crate) fn of_denial(code: &Open<DenialCode>, actual: &str) -> Option<Self> {
         match code.known()? {
             DenialCode::Cancelled => Some(Self::cancel(actual.strip_prefix("by ").unwrap_or(actual))),

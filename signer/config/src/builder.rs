@@ -15,9 +15,7 @@ use crate::{
 /// The settings that all members of a group share. They are the upper half of every member's `config.yaml`.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct GroupConfig {
-    /// The Kaspa network that holds the group's coins.
     pub network: Network,
-    /// How the members sign transactions.
     pub signature_scheme: SignatureScheme,
     /// m, the signatures that the script needs.
     pub threshold: u8,
@@ -38,7 +36,6 @@ pub struct GroupConfig {
     pub expected_address: Option<String>,
 }
 
-/// Builds a [`GroupConfig`]; see [`GroupConfig::builder`].
 #[derive(Clone, Debug)]
 pub struct GroupConfigBuilder(GroupConfig);
 
@@ -71,7 +68,6 @@ impl GroupConfig {
         })
     }
 
-    /// Checks the settings, and returns the group.
     pub fn group(&self) -> Result<Group, GroupError> {
         let members = self.members.iter().map(|member| {
             let key =
@@ -164,7 +160,6 @@ impl PredecessorConfig {
         Self::from(&Predecessor { wallet: group.wallet().clone(), dust: group.dust() })
     }
 
-    /// Checks the entry, and returns the predecessor on this network.
     pub fn checked(&self, network: Network) -> Result<Predecessor, GroupError> {
         let keys = |texts: &[String]| {
             let keys = texts.iter().map(|key| MemberKey::from_hex(self.signature_scheme, key));
@@ -238,13 +233,11 @@ impl GroupConfigBuilder {
         self
     }
 
-    /// Sets the group from which this group's coins come.
     pub fn after(mut self, predecessor: PredecessorConfig) -> Self {
         self.0.predecessor = Some(predecessor);
         self
     }
 
-    /// Checks that the settings form a group, and returns them.
     pub fn build(self) -> Result<GroupConfig, GroupError> {
         self.0.group()?;
         Ok(self.0)

@@ -10,13 +10,11 @@ use serde::{Deserialize, Serialize};
 #[serde(try_from = "String", into = "String")]
 pub struct Cidr(IpNet);
 
-/// Why a text is not a network.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("\"{0}\" is neither an address nor a network (examples: 10.0.0.0/8, fd00::/8)")]
 pub struct CidrError(String);
 
 impl Cidr {
-    /// Whether the network contains this address.
     pub fn contains(&self, address: IpAddr) -> bool {
         self.0.contains(&address)
     }

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use crate::{Cidr, HostPort, VaultSettings, defaults};
 
 /// A signer's configuration. [`Config::load`] checks it; a program that fills it in by hand calls [`Config::check`].
+#[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Config {
@@ -23,7 +24,6 @@ pub struct Config {
     pub threshold: u8,
     /// The number of members that must agree on a transaction before it is signed. From the default up to n.
     /// Default: the larger of m and ⌊n/2⌋+1.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub quorum: Option<u8>,
     /// The confirmation depths, in DAA score.
     #[serde(default)]
@@ -33,7 +33,6 @@ pub struct Config {
     pub dust_sompi: Sompi,
     /// The old group whose funds move to this group. The signer approves and signs nothing until they have moved. See
     /// docs/guides/replace-a-member.md.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub predecessor: Option<PredecessorConfig>,
     /// All n members, including this one. From 1 to 15.
     pub members: Vec<MemberConfig>,
@@ -42,7 +41,6 @@ pub struct Config {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub script_order: Vec<String>,
     /// A safety check: the signer does not start if its settings result in a different wallet address.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub expected_address: Option<String>,
     /// The name of the entry in `members` that this signer runs.
     pub member: String,
@@ -51,7 +49,6 @@ pub struct Config {
     pub data_dir: PathBuf,
     /// Any string that identifies the disk under `dataDir`. If the string changes, the signer assumes that its database
     /// was restored from a copy, and enters quarantine.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub volume_id: Option<String>,
     /// The member's two key files. See docs/reference/signer.md#keys.
     pub keys: KeysConfig,
@@ -76,7 +73,6 @@ pub struct Config {
     #[serde(default)]
     pub log: LogConfig,
     /// A separate file with `level` and `format`, which overrides `log`. The signer reloads it when it changes.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub log_settings_file: Option<PathBuf>,
     /// Copies of the audit log outside the database. See docs/reference/audit.md#copies.
     ///
@@ -84,7 +80,6 @@ pub struct Config {
     #[serde(default, skip_serializing_if = "AuditConfig::is_default")]
     pub audit: AuditConfig,
     /// Ways to receive payment requests other than the HTTP API.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub events: Option<EventsConfig>,
 }
 
@@ -133,6 +128,7 @@ pub struct PredecessorConfig {
 }
 
 /// The files of the two secrets. Each one has 64 hex digits, which are 32 bytes.
+#[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct KeysConfig {
@@ -141,16 +137,13 @@ pub struct KeysConfig {
     /// The file with the private key that signs messages to the other members.
     pub transport_key_file: PathBuf,
     /// The file with the password, if the signing key is encrypted.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub password_file: Option<PathBuf>,
     /// The Vault server that unwraps the key files. See docs/reference/signer.md#keys-wrapped-by-vault.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub vault: Option<VaultSettings>,
     /// The file with the JWT for the login to Vault, such as a projected service account token.
     /// Default: `/etc/igra/vault/token`.
     ///
     /// That path is [`defaults::VAULT_TOKEN_FILE`].
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub vault_token_file: Option<PathBuf>,
 }
 
@@ -286,7 +279,6 @@ pub enum LogFormat {
 }
 
 impl Config {
-    /// The file's text.
     pub fn to_yaml(&self) -> String {
         serde_yaml::to_string(self).expect("a configuration has only keys that YAML can write")
     }
@@ -301,7 +293,6 @@ impl Config {
         self.members.iter().find(|member| member.name == self.member)
     }
 
-    /// The other members.
     pub fn peers(&self) -> impl Iterator<Item = &MemberConfig> {
         self.members.iter().filter(|member| member.name != self.member)
     }

@@ -8,9 +8,7 @@ use igra_group::{Group, Sompi};
 pub const CONFIG_FILE: &str = "/etc/igra/config/config.yaml";
 /// The service account token with which a signer logs in to Vault.
 pub const VAULT_TOKEN_FILE: &str = "/etc/igra/vault/token";
-/// The mount path of Vault's JWT auth method.
 pub const VAULT_AUTH_MOUNT: &str = "jwt";
-/// The mount path of Vault's transit engine.
 pub const VAULT_TRANSIT_MOUNT: &str = "transit";
 
 /// UDP port of gossip.

@@ -5,17 +5,11 @@ use std::{
     path::{Path, PathBuf},
 };
 
-/// Why a file could not be used.
 #[derive(Debug, thiserror::Error)]
 pub enum ConfigError {
     /// There is no such file, or this user may not read it.
     #[error("could not read {}", file.display())]
-    Read {
-        /// The file that should have been read.
-        file: PathBuf,
-        /// The answer of the operating system.
-        source: std::io::Error,
-    },
+    Read { file: PathBuf, source: std::io::Error },
     /// The file was read, but its content cannot be used.
     #[error(transparent)]
     Invalid(Box<Problem>),

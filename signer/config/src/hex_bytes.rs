@@ -13,7 +13,6 @@ const EVM_ADDRESS_BYTES: usize = 20;
 #[serde(try_from = "String", into = "String")]
 pub struct HexBytes<const N: usize>(pub [u8; N]);
 
-/// Why a text is refused.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum HexError {
     /// The text is not this many bytes in hex.

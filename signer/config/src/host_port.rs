@@ -12,7 +12,6 @@ pub struct HostPort {
     port: u16,
 }
 
-/// Why a text is not an address.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("\"{0}\" is not an address with a port (examples: gamma.example.org:31120, [fd00::7]:31120)")]
 pub struct HostPortError(String);
@@ -28,7 +27,6 @@ impl HostPort {
         self.port
     }
 
-    /// Another port of the same host.
     pub fn with_port(&self, port: u16) -> Self {
         Self { host: self.host.clone(), port }
     }

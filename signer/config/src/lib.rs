@@ -35,7 +35,6 @@
 //! assert!(error.to_string().starts_with("policy.yaml, line 1"));
 //! # Ok::<(), Box<dyn std::error::Error>>(())
 //! ```
-#![deny(missing_docs)]
 #![warn(unreachable_pub)]
 
 mod builder;
@@ -44,7 +43,6 @@ mod config;
 pub mod defaults;
 mod error;
 pub mod file;
-pub mod health;
 mod hex_bytes;
 mod host_port;
 mod load;

@@ -32,6 +32,7 @@ const LEAST_REPLACE_AFTER_MS: u64 = 1_000;
 
 /// The rules of a group as one signer enforces them. An absent rule does not limit anything, with one exception: the
 /// group pays only the destinations that are allowed, on request of the listed sources.
+#[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
 pub struct PolicyFile {
@@ -54,15 +55,12 @@ pub struct PolicyFile {
     #[serde(skip_serializing_if = "BatchRule::is_empty")]
     pub batch: BatchRule,
     /// Lets the group consolidate UTXOs while no allowed payment is waiting.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub consolidate: Option<ConsolidateRule>,
     /// The address of a new group to which all funds move, once the members' administrators have confirmed it. See
     /// docs/guides/replace-a-member.md.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub successor: Option<String>,
     /// A cap on the fees of consolidations, and of sweeps that spend the outputs of an earlier sweep. Default: 10 KAS
     /// in 24 hours.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub internal_fees: Option<InternalFees>,
     /// Approval tiers, guardians, policy administrators and the reserve. Unlike the rest of the file, these fields take
     /// amounts as KAS in quotes (`"50"`) and durations as strings (`12h`).
@@ -143,19 +141,17 @@ pub struct DestinationRule {
 }
 
 /// The limits on a transaction's fee.
+#[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields, default)]
 pub struct FeeRule {
     /// The maximum fee rate, in sompi per gram of the transaction's largest mass (see
     /// docs/internals/transaction.md#fee). Kaspa nodes require at least 100. Default: `1000`.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub max_sompi_per_gram: Option<u64>,
     /// The maximum fee of one transaction. Default: `100000000`.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub max_sompi: Option<Sompi>,
     /// If the Kaspa node's fee estimate stays above a pending transaction's rate for this long, the group replaces the
     /// transaction with one that pays more. At least 1000. Default: `60000`.
-    #[serde(skip_serializing_if = "Option::is_none")]
     pub replace_after_ms: Option<u64>,
 }
 
@@ -193,7 +189,6 @@ pub struct BatchRule {
 }
 
 impl DestinationRule {
-    /// Allows these addresses and no others.
     pub fn only(allow: Vec<String>) -> Self {
         Self { allow, ..Self::default() }
     }
@@ -255,7 +250,6 @@ impl BatchRule {
 }
 
 impl PolicyFile {
-    /// Reads and checks the file.
     pub fn load(path: impl AsRef<Path>) -> Result<Self, ConfigError> {
         let path = path.as_ref();
         Self::parse(path, &load::bytes(path)?)
@@ -269,7 +263,6 @@ impl PolicyFile {
         Ok(policy)
     }
 
-    /// The file's text.
     pub fn to_yaml(&self) -> String {
         serde_yaml::to_string(self).expect("a policy has only keys that YAML can write")
     }
@@ -279,12 +272,10 @@ impl PolicyFile {
         hex::encode(&Sha256::digest(content)[..16])
     }
 
-    /// The approver with this name.
     pub fn approver(&self, name: &str) -> Option<&Approver> {
         self.approvers.iter().find(|approver| approver.name == name)
     }
 
-    /// The source with this name.
     pub fn source(&self, name: &str) -> Option<&SourceRule> {
         self.sources.iter().find(|source| source.name == name)
     }

@@ -9,7 +9,6 @@ use strum::{IntoStaticStr, VariantNames};
 
 use crate::{ConfigError, Problem, load};
 
-/// The tokens of a group's APIs.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TokensFile {
     /// One entry for each token, in the order of the file.
@@ -24,7 +23,6 @@ pub struct TokenEntry {
     /// The one member that accepts it. Absent if all members do. An administrator's token always has one.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub member: Option<String>,
-    /// The hash that the API compares with the client's token.
     pub hash: TokenHash,
     /// The roles of the owner. There is at least one.
     pub roles: Vec<Role>,
@@ -109,7 +107,6 @@ impl TokensFile {
 }
 
 impl TokenHash {
-    /// The hash of a token.
     pub fn of(token: &[u8]) -> Self {
         Self(Sha256::digest(token).into())
     }

@@ -2,11 +2,11 @@
 
 use igra_config::text;
 
-pub(crate) fn quoted(text: &str) -> String {
+pub fn quoted(text: &str) -> String {
     format!("\"{}\"", shortened(text, 100))
 }
 
-pub(crate) fn shortened(text: &str, letters: usize) -> String {
+pub fn shortened(text: &str, letters: usize) -> String {
     let start: String = text.chars().take(letters).collect();
     format!("{}{}", text::visible(&start), if start.len() < text.len() { "…" } else { "" })
 }

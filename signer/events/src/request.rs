@@ -2,7 +2,7 @@
 //!
 //! `docs/reference/request.md` specifies the format for the authors of clients.
 
-pub(crate) mod address;
+pub mod address;
 
 use borsh::{BorshDeserialize, BorshSerialize};
 use igra_group::{GroupId, Network, Sompi, tagged_hash};
@@ -92,7 +92,7 @@ impl Request {
         script_of(network, &self.recipient)
     }
 
-    pub(crate) fn check_all_but_recipient(&self) -> Result<(), VerifyError> {
+    pub fn check_all_but_recipient(&self) -> Result<(), VerifyError> {
         check_source(&self.source)?;
         check_id(&self.id)?;
         check_memo(&self.memo)?;

@@ -107,6 +107,7 @@ impl Depths {
     }
 }
 
+/// Members must have the same depths, so a new default would divide a group during an upgrade.
 impl Default for Depths {
     fn default() -> Self {
         Self { coin: 100, deposit: 1_000, settled: 1_000, final_: Self::MAINNET_FINAL }

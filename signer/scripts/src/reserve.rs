@@ -44,7 +44,7 @@ pub use transfer::{Transfer, TransferError};
 pub const DAA_PER_SECOND: u64 = 10;
 /// The script names each owner twice and the refill key once, and nodes relay at most 15 signature operations.
 pub const MAX_OWNERS: usize = 7;
-/// The most UTXOs that the script lets one refill or lock spend.
+/// The most UTXOs that the script lets one refill or lock spend. Another value would change the address.
 pub const MAX_INPUTS: usize = 8;
 /// No descriptor is larger.
 pub const MAX_DESCRIPTOR_BYTES: usize = 64 << 10;

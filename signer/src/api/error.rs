@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use super::{MAX_BODY_BYTES, REQUEST_TIMEOUT};
 use crate::{
     date,
-    handle::{LOOP_TIMEOUT, NoAnswer, QUEUE},
+    runtime::handle::{LOOP_TIMEOUT, NoAnswer, QUEUE},
 };
 
 /// An error response. The `frame` middleware writes its body, because only that layer knows the request id.
@@ -28,7 +28,6 @@ impl ApiError {
         Self { status, refusal: Box::new(Refusal::new(status.as_u16(), code, message)) }
     }
 
-    /// A field of the request is wrong.
     pub(crate) fn bad_request(code: impl Code, field: &str, message: impl Into<String>) -> Self {
         Self::new(StatusCode::BAD_REQUEST, code, message).with("field", field)
     }

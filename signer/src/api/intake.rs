@@ -12,8 +12,8 @@ use igra_tx::{EventKey, PayloadHash, TransactionId};
 use super::{Api, error::ApiError};
 use crate::{
     date::utc_now,
-    handle::{NoAnswer, Submitted},
     metrics::EventOutcome,
+    runtime::handle::{NoAnswer, Submitted},
 };
 
 /// Limits how many new requests per second are logged at `info`, because hundreds would fill the log. Each caller has

@@ -14,9 +14,9 @@ use tokio::time::timeout;
 
 use super::{Api, error::ApiError};
 use crate::{
-    handle::{NoAnswer, on_reader_thread},
     ledger::{Ledger, LedgerError},
     log::in_one_line,
+    runtime::handle::{NoAnswer, on_reader_thread},
 };
 
 /// How long a response waits for the ledger to catch up with the audit log.

@@ -43,12 +43,6 @@ pub(super) fn in_words(stops: &[RequestStop]) -> String {
     String::from_iter(stops.iter().map(|stop| format!("The request was {stop}. ")))
 }
 
-/// An explanation, preceded by the cancels and vetoes that it does not name.
-pub(super) fn named_in(explanation: &str, mut stops: Vec<RequestStop>) -> String {
-    stops.retain(|stop| !stop.is_named_in(explanation));
-    format!("{}{explanation}", in_words(&stops))
-}
-
 /// The advice that follows a request's cancels and vetoes. None where the core's explanation advises no new payment.
 pub(super) fn advice(state: SessionState, stops: &[RequestStop]) -> Option<String> {
     let outcome = match state {
@@ -58,27 +52,4 @@ pub(super) fn advice(state: SessionState, stops: &[RequestStop]) -> Option<Strin
     };
     (!stops.is_empty())
         .then(|| format!("{outcome}. Do not request the payment again unless whoever stopped it agrees."))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn an_explanation_names_each_cancel_and_veto_once() {
-        let (cancel, veto) = (RequestStop::cancel("anna: twice"), RequestStop::veto("cy", "forged"));
-        let (by_anna, by_cy) = (
-            r#"The request was cancelled by anna ("twice"). "#,
-            r#"The request was vetoed by cy ("forged"). "#,
-        );
-        for (explanation, added) in [
-            ("Transaction 7 voids the request.", format!("{by_anna}{by_cy}")),
-            ("The request was cancelled at alpha by anna: twice, and so on.", by_cy.to_owned()),
-            ("A guardian has vetoed the payment (cy: forged): and so on.", by_anna.to_owned()),
-        ] {
-            let text = named_in(explanation, vec![cancel.clone(), veto.clone()]);
-
-            assert_eq!(text, format!("{added}{explanation}"));
-        }
-    }
 }

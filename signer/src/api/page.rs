@@ -49,9 +49,9 @@ use crate::{
         server::auth::{AuthError, admit_to_page},
     },
     date::utc_now,
-    handle::NoAnswer,
     ledger::{Balances, Deposit, Ledger, LedgerError},
     reserve::View,
+    runtime::handle::NoAnswer,
 };
 
 const STYLES: &str = include_str!("page/page.css");
@@ -87,7 +87,6 @@ enum PageMode<'a> {
     Reload,
 }
 
-/// Responds with the status page, or with an error page.
 pub(crate) async fn show(
     State(api): State<Api>,
     Query(query): Query<BTreeMap<String, String>>,
@@ -112,7 +111,7 @@ pub(crate) async fn show(
 }
 
 async fn load_data(api: &Api) -> Result<PageData, NoAnswer> {
-    let overview = api.handle.overview().await?;
+    let overview = api.handle.read(|it| it.coordinator.overview()).await?;
     let (views, names) = api.handle.budgets().await?;
     // The page is still useful if the ledger cannot be read.
     let ended = Ended::read(api, &overview).await;
@@ -174,7 +173,7 @@ fn page(look: &PageData, asked: &PageMode<'_>, identity: &Identity, now: UnixSec
     let Overview { group, waiting: _, accepted: _, ended: _, denied, refused } = overview;
     let payments = payments::Payments::of(overview, reserve.as_ref(), now);
     let reserve = reserve.as_ref().map(|view| view.status(now));
-    let standing = Summary::of(group, &payments, budgets, reserve.as_ref());
+    let standing = Summary::of((group, identity), &payments, budgets, reserve.as_ref());
     let body = html! {
         header #top data-part {
             (standing.headline(group))
@@ -200,7 +199,9 @@ fn page(look: &PageData, asked: &PageMode<'_>, identity: &Identity, now: UnixSec
             p { "As seen by " (identity.member) " at " (format::exact(now)) ". Igra " (identity.version) " on " (identity.network.as_str()) "." }
         }
     };
-    let title = format!("{} · {} KAS", standing.level.title(), format::grouped(group.balance));
+    let balance =
+        (group.node_synced || group.coins > 0).then(|| format!(" · {} KAS", format::grouped(group.balance)));
+    let title = format!("{}{}", standing.titles().0, balance.unwrap_or_default());
     RenderedPage { title, level: standing.level, body, reloads: matches!(asked, PageMode::Reload) }
 }
 

@@ -13,7 +13,6 @@ use tokio::net::{UnixListener, UnixSocket};
 
 const BACKLOG: u32 = 16;
 
-/// The socket of the signer with this data folder.
 pub fn path(data_dir: &Path) -> PathBuf {
     data_dir.join(SOCKET_FILE)
 }

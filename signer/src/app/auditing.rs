@@ -2,11 +2,12 @@
 
 use std::time::Duration;
 
+use igra_status::{Finding, check::AUDIT};
 use tokio::{sync::watch, task::spawn_blocking, time::sleep};
 
 use crate::{
     audit::Copies,
-    health::{CheckSlot, CheckStatus},
+    health::Reports,
     log::in_one_line,
     metrics::{ErrorKind, Metrics},
 };
@@ -20,7 +21,7 @@ const TRY_AGAIN: Duration = Duration::from_secs(5);
 pub(crate) async fn keep_copies(
     mut copies: Copies,
     mut newest: watch::Receiver<u64>,
-    concern: CheckSlot,
+    reports: Reports,
     metrics: Metrics,
 ) {
     let mut waits = false;
@@ -41,7 +42,7 @@ pub(crate) async fn keep_copies(
                 );
             }
             waits = true;
-            concern.set(Some((CheckStatus::Warn, text)));
+            reports.set(Finding::AuditUnwritten { cause: text });
             sleep(TRY_AGAIN).await;
             continue;
         }
@@ -49,8 +50,7 @@ pub(crate) async fn keep_copies(
             tracing::info!("the copies of the audit log can be written again");
         }
         let last = copies.next() - 1;
-        concern
-            .set(Some((CheckStatus::Pass, format!("the audit log copies are complete up to entry {last}"))));
+        reports.pass(AUDIT, format!("the audit log copies are complete up to entry {last}"));
         sleep(GATHER).await;
         if missing > 0 {
             continue;

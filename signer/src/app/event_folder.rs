@@ -2,33 +2,30 @@
 
 use std::time::Duration;
 
+use igra_status::{Finding, check::FOLDER};
 use tokio::time::sleep;
 
-use crate::{
-    api::folder::Folder,
-    health::{CheckSlot, CheckStatus},
-};
+use crate::{api::folder::Folder, health::Reports};
 
 const EVERY: Duration = Duration::from_secs(1);
 /// The scan interval while files wait. It is longer, because each scan reads those files again.
 const WHILE_FILES_WAIT: Duration = Duration::from_secs(5);
 
-pub(crate) async fn watch(mut folder: Folder, concern: CheckSlot) {
+pub(crate) async fn watch(mut folder: Folder, reports: Reports) {
     loop {
-        let trouble = match folder.scan().await {
-            Ok(waiting) => {
-                waiting.first().map(|first| format!("files waiting: {}; the first is {first}", waiting.len()))
+        let finding = match folder.scan().await {
+            Ok(files) => {
+                files.first().map(|first| Finding::FilesWaiting { count: files.len(), first: first.clone() })
             }
-            Err(error) => Some(format!("could not use events.folder: {error}")),
+            Err(error) => Some(Finding::FolderUnusable { cause: error.to_string() }),
         };
-        let (verdict, pause) = match trouble {
-            Some(trouble) => ((CheckStatus::Warn, trouble), WHILE_FILES_WAIT),
-            None => ((CheckStatus::Pass, "no files are waiting".to_owned()), EVERY),
-        };
-        if verdict.0 == CheckStatus::Warn && concern.get().as_ref() != Some(&verdict) {
-            tracing::warn!(trouble = verdict.1, "the directory events.folder needs attention");
+        match &finding {
+            Some(finding) if reports.set(finding.clone()) => {
+                tracing::warn!(trouble = %finding, "the directory events.folder needs attention");
+            }
+            Some(_) => {}
+            None => reports.pass(FOLDER, "no files are waiting"),
         }
-        concern.set(Some(verdict));
-        sleep(pause).await;
+        sleep(if finding.is_some() { WHILE_FILES_WAIT } else { EVERY }).await;
     }
 }

@@ -12,7 +12,7 @@ use crate::{error::RunError, exit::write_last_word, keys, log::in_one_line};
 const LINGER: Duration = Duration::from_secs(1);
 
 /// Runs a signer until SIGTERM or SIGINT. Must be called outside a runtime.
-pub fn run_process(config: Config, log: WatchedLog) -> ExitCode {
+pub(crate) fn run_process(config: Config, log: WatchedLog) -> ExitCode {
     keys::forbid_core_dumps();
     let runtime = match tokio::runtime::Builder::new_multi_thread().enable_all().build() {
         Ok(runtime) => runtime,

@@ -15,11 +15,11 @@ use super::tasks::Tasks;
 use crate::{
     api::{Access, Api, Identity, RateLimit, serve_admin, server::tls, socket},
     error::RunError,
-    handle::ApiHandle,
     health::Health,
     log::in_one_line,
     metrics::Metrics,
     policy::Rules,
+    runtime::handle::ApiHandle,
 };
 
 /// How long open requests may take when the signer stops.

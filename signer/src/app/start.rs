@@ -6,6 +6,7 @@ use igra_api::Capacity;
 use igra_config::Config;
 use igra_core::{Coordinator, Input, Millis, Records, SourceName, Step, Timing, UnixSeconds};
 use igra_group::{Group, MemberIndex};
+use igra_status::check::{AUDIT, POLICY, TOKENS};
 use tokio::{sync::watch, task::spawn_blocking, time::timeout};
 
 use super::{
@@ -24,8 +25,11 @@ use crate::{
     disk::Disk,
     error::{PolicyError, RunError},
     gossip::{Gossip, GossipMetrics, Settings},
-    handle::{ApiHandle, Queues},
-    health::{CheckSlot, Health, Heartbeat, checks::Checks},
+    health::{
+        Health, Heartbeat, IN_FORCE, Reports,
+        checks::{Checks, Storage},
+        loop_state::LoopHealth,
+    },
     keys::{SigningKey, TransportKey},
     ledger::Ledger,
     memory,
@@ -37,6 +41,7 @@ use crate::{
         source_names,
     },
     reserve::{SharedReserve, watcher},
+    runtime::handle::{ApiHandle, Queues},
     runtime::{
         Signer, Turn, arrivals::Arrivals, clock::Clock, effects::Performer, last_backup::LastBackup,
         ledger_task::LedgerTask, observer::observer, reserve::ReserveReporter, submitting::submitting,
@@ -90,7 +95,7 @@ pub(crate) async fn start(config: Config) -> Result<Started, RunError> {
 
 /// The first half of [`start`]. It may wait for Vault without end, and can be dropped at any point.
 pub(crate) async fn prepare(config: Config) -> Result<Prepared, RunError> {
-    let (health, metrics) = (Health::starting(), Metrics::new());
+    let (health, metrics) = (Health::default(), Metrics::new());
     // Vault or a large database can take a while. The admin port shows meanwhile that the process is alive.
     let serving = Serving::start(&config, health.clone(), metrics.clone())?;
     match ready(config, &health, &metrics).await {
@@ -117,7 +122,7 @@ async fn ready(config: Config, health: &Health, metrics: &Metrics) -> Result<Che
     let group = config.group().map_err(RunError::Group)?;
     let me =
         group.index_by_name(&config.member).ok_or_else(|| RunError::NoSuchMember(config.member.clone()))?;
-    let (signing_key, transport_key) = keys::load(&config.keys, health, metrics).await?;
+    let (signing_key, transport_key) = keys::load(&config.keys, &health.reports, metrics).await?;
     signing_key.check_member(&group, me)?;
     transport_key.check_member(&group, me)?;
     let policy = match signing_key.owners() {
@@ -213,38 +218,49 @@ async fn assemble(
     let gossip = Gossip::spawn(settings, &secret, senders.gossip, GossipMetrics::register(&metrics)?).await?;
 
     let disk = Disk::default();
-    let checks =
-        Checks::new(&group, &store, chain.health(), gossip.handle(), &metrics, disk.clone(), reserve);
+    let (reports, identity) =
+        (&health.reports, igra_api::Identity::new(&group, me).expect("the member was looked up"));
+    reports.pass(POLICY, IN_FORCE);
+    reports.pass(TOKENS, IN_FORCE);
+    reports.pass(AUDIT, "no copy of the audit log is configured");
+    let checks = Checks {
+        group: group.clone(),
+        storage: Storage::shared(store.clone(), metrics.clone(), disk.clone()),
+        chain: chain.health(),
+        gossip: gossip.handle(),
+        reserve,
+        loop_health: LoopHealth::new(identity),
+        reports: reports.clone(),
+    };
     let reader = match pinned {
         Some(pinned) => pinned.reader(rules.clone()),
         None => policy::unsigned(policy_file.file(), PolicyContext::of(&config, &group)),
     };
-    let watched = policy::watch(policy_file, reader, senders.rules, checks.policy.clone(), metrics.clone());
+    let watched = policy::watch(policy_file, reader, senders.rules, reports.clone(), metrics.clone());
     tasks.spawn("the policy watcher", watched);
     let resources = resources::watch(config.data_dir.clone(), metrics.process.clone(), disk.clone());
     tasks.spawn("the memory and disk monitor", resources);
     let (audited, newest_entry) = watch::channel(0);
     if let Some(copies) = Copies::of(&config, &store) {
-        let writing = keep_copies(copies, newest_entry, checks.audit.clone(), metrics.clone());
+        let writing = keep_copies(copies, newest_entry, reports.clone(), metrics.clone());
         tasks.spawn("the audit log writer", writing);
     }
     let (ledger_task, keeping) = LedgerTask::new(ledger, disk.clone(), metrics.clone());
     tasks.spawn("the ledger writer", keeping);
-    let access = access(&config, &mut tasks, checks.tokens.clone(), &metrics);
+    let access = access(&config, &mut tasks, reports.clone(), &metrics);
     let access = if rules.signed.is_some() { Access::WithoutOrders(Box::new(access)) } else { access };
     let (newest, newest_rules) = watch::channel(rules.clone());
     let api = serving::api(&config, (&group, me), handle.clone(), &metrics, newest_rules, access)?;
     if let Some(events) = &config.events {
         let folder = Folder::new(events.folder.clone(), api.clone());
-        tasks.spawn("the events.folder watcher", event_folder::watch(folder, checks.folder.clone()));
+        tasks.spawn("the events.folder watcher", event_folder::watch(folder, reports.clone()));
     }
     if keys::is_wrapped(&config.keys.signing_key_file) {
-        let rehearsal =
-            keys::check_vault_login(config.keys.clone(), checks.vault_login.clone(), metrics.clone());
+        let rehearsal = keys::check_vault_login(config.keys.clone(), reports.clone(), metrics.clone());
         tasks.spawn("the Vault login check", rehearsal);
     }
     let tls = config.api.tls.as_ref().map(|files| {
-        let watch = CertificateWatch::open(files, checks.certificate.clone(), metrics.clone());
+        let watch = CertificateWatch::open(files, reports.clone(), metrics.clone());
         let newest = watch.newest();
         tasks.spawn("the certificate watcher", watch.run());
         newest
@@ -301,11 +317,11 @@ async fn assemble(
     Ok(Started { signer, arrivals, handle, chain, gossip, serving, tasks })
 }
 
-fn access(config: &Config, tasks: &mut Tasks, concern: CheckSlot, metrics: &Metrics) -> Access {
+fn access(config: &Config, tasks: &mut Tasks, reports: Reports, metrics: &Metrics) -> Access {
     let Some(file) = &config.api.tokens_file else {
         return Access::Open { orders: is_local_network(config.network) };
     };
-    let watch = TokensWatch::open(file, &config.member, concern, metrics.clone());
+    let watch = TokensWatch::open(file, &config.member, reports, metrics.clone());
     let newest = watch.newest();
     tasks.spawn("the tokens file watcher", watch.run());
     Access::Tokens(newest)

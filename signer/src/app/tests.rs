@@ -28,10 +28,12 @@ use super::start;
 use crate::{
     cli::{clear_halt, print_history, read_cancelled},
     events::Request,
+    exit::{EXIT_SOFTWARE, EXIT_STORAGE},
     keys::{
         ApproverKey,
         test_keys::{ed25519_key, group, schnorr_key},
     },
+    log::in_one_line,
     node::*,
     runtime::{Signer, Turn, arrivals::Arrival, log_ignored},
 };
@@ -322,7 +324,7 @@ async fn a_signer_that_an_alarm_halted_is_not_ready_and_says_why() {
 
     assert_eq!(failing().await, ["kaspa-node", "alarm"]);
     let (_, body) = ask(admin, "GET /health/ready", "").await.unwrap();
-    assert_eq!(body["failing"][1]["message"], "halted (second_copy): two of us");
+    assert_eq!(body["failing"][1]["details"]["finding"]["kind"], "second_copy");
     let text = started.signer.metrics.text();
     assert!(
         text.contains("igra_halted 1") && text.contains("igra_halted_since_timestamp_seconds 0"),
@@ -412,7 +414,10 @@ async fn a_broken_tokens_file_closes_the_api_until_it_is_good() {
     assert_eq!((status, &body["code"]), (503, &json!("tokens_unreadable")));
     let check = alone.check("tokens").await;
     let message = check["message"].as_str().unwrap();
-    assert!(message.starts_with("the API is closed") && message.contains("tokens.yaml"), "{check}");
+    assert!(
+        check["details"]["finding"]["code"] == "tokens_unreadable" && message.contains("tokens.yaml"),
+        "{check}"
+    );
     assert_eq!(check["status"], "fail", "clients are sent to members that answer them");
     assert!(!message.contains("nobody-may-see"), "{check}");
     fs::write(&file, tokens("the-first-token-of-all")).unwrap();
@@ -477,10 +482,7 @@ async fn a_database_on_another_volume_is_quarantined_until_an_administrator_rele
         assert_eq!(group["quarantine"]["causes"], json!(["other_volume"]));
         let check = alone.check("quarantine").await;
         assert_eq!(check["status"], "fail");
-        assert!(
-            check["message"].as_str().unwrap().starts_with("quarantined (other_volume): waits for"),
-            "{check}"
-        );
+        assert_eq!(check["details"]["finding"]["code"], "database_is_copy");
         alone.stop().await;
     }
     let alone = Alone::start(other.clone()).await;

@@ -26,7 +26,6 @@ pub struct BreakerSettings {
     pub closes_after: u32,
 }
 
-/// The state of a breaker.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum BreakerState {
     /// All calls are let through.

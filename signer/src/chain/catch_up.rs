@@ -2,7 +2,7 @@
 
 use std::time::{Duration, Instant};
 
-use igra_config::health::ChainRead;
+use igra_status::ChainRead;
 
 /// Users filter the log by this target.
 const LOG: &str = "igra_signer::chain::history";

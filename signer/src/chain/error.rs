@@ -2,10 +2,9 @@
 
 use std::time::Duration;
 
-use igra_tx::node::Refusal;
+use igra_tx::node::{NO_FREE_CONNECTION, Refusal};
 use strum::IntoStaticStr;
 
-/// Why a call to a Kaspa node failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[derive(IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
@@ -14,42 +13,22 @@ pub enum NodeError {
     #[error("no Kaspa node has responded recently, so calls are paused")]
     #[strum(serialize = "breaker_open")]
     Rejected,
-    /// No connection to the node could be opened.
     #[error("could not reach Kaspa node {endpoint}: {text}")]
-    Unreachable {
-        /// The URL of the node.
-        endpoint: String,
-        /// The error text of the gRPC client.
-        text: String,
-    },
+    Unreachable { endpoint: String, text: String },
     /// The call timed out. The node may still have carried it out.
     #[error("Kaspa node {endpoint} did not respond to {method} within {} ms", limit.as_millis())]
-    Silent {
-        /// The URL of the node.
-        endpoint: String,
-        /// The name of the RPC call.
-        method: &'static str,
-        /// How long the signer waited.
-        limit: Duration,
-    },
+    Silent { endpoint: String, method: &'static str, limit: Duration },
     /// The call returned an error, from the node or from a broken connection.
     #[error("Kaspa node refused {method}: {text}")]
     Refused {
-        /// The name of the RPC call.
         method: &'static str,
-        /// The error text of the node or of its client.
         text: String,
         /// The meaning of that text, as [`Refusal::of_text`] reads it.
         refusal: Refusal,
     },
     /// The response lacks a field that the signer needs.
     #[error("Kaspa node's response to {method} has no {field}")]
-    Incomplete {
-        /// The name of the RPC call.
-        method: &'static str,
-        /// The field that is missing.
-        field: &'static str,
-    },
+    Incomplete { method: &'static str, field: &'static str },
     /// No node is configured, or the node cannot be used, for example on another network. The value says why.
     #[error("Kaspa node is not ready: {0}")]
     NotReady(&'static str),
@@ -65,15 +44,11 @@ pub enum NodeError {
     #[error(
         "the wallet has more than {most} UTXOs, which do not fit into this signer's memory: raise its memory limit"
     )]
-    TooManyUtxos {
-        /// The limit.
-        most: usize,
-    },
+    TooManyUtxos { most: usize },
     /// The node responds, but it receives no new blocks, or it is behind the signer's cursor.
     #[error("Kaspa node {endpoint} {how}")]
     #[strum(serialize = "not_ready")]
     Lagging {
-        /// The URL of the node.
         endpoint: String,
         /// Which of the two problems the node has, and how to fix it.
         how: String,
@@ -117,6 +92,10 @@ impl NodeError {
         }
     }
 
+    pub fn is_node_full(&self) -> bool {
+        matches!(self, Self::Unreachable { text, .. } | Self::Refused { text, .. } if text == NO_FREE_CONNECTION)
+    }
+
     /// Whether the node responded, even if the response is unusable.
     pub(crate) fn is_answer(&self) -> bool {
         match self {
@@ -135,7 +114,6 @@ impl NodeError {
         self.refusal() == Some(Refusal::Unprintable)
     }
 
-    /// The node's refusal, if it was one.
     pub fn refusal(&self) -> Option<Refusal> {
         if let Self::Refused { refusal, .. } = self { Some(*refusal) } else { None }
     }

@@ -2,8 +2,8 @@
 
 use std::time::{Duration, Instant};
 
-use igra_config::health::{BEING_READ, ChainRead};
 use igra_core::UnixSeconds;
+use igra_status::{ChainRead, Finding};
 use prometheus::{HistogramOpts, HistogramVec, IntCounterVec, IntGauge, IntGaugeVec, Opts, Registry};
 use strum::IntoStaticStr;
 use tokio::sync::watch;
@@ -32,7 +32,6 @@ pub struct NodeHealth {
     pub endpoint: String,
     /// Whether the node responded in time in the last polling round.
     pub answers: bool,
-    /// The node is on the group's network.
     pub network_ok: bool,
     /// The node runs with `--utxoindex`, which the signer needs to read the group's UTXOs.
     pub utxo_index: bool,
@@ -56,7 +55,6 @@ pub struct NodeHealth {
     pub seen: Instant,
 }
 
-/// Reads the latest [`NodeHealth`].
 #[derive(Clone)]
 pub struct HealthReader {
     node: watch::Receiver<NodeHealth>,
@@ -194,39 +192,30 @@ impl NodeHealth {
         self.answers && self.network_ok && self.utxo_index && self.synced
     }
 
-    /// Describes the node's state for people, or the first requirement that the node fails.
-    pub fn message(&self) -> String {
-        if let Some(error) = &self.error {
-            return error.to_string();
-        }
-        let endpoint = &self.endpoint;
-        if let (true, Some(error)) = (self.is_usable(), &self.coins_error) {
-            return format!("{endpoint} is synced, but the group's UTXOs cannot be read: {error}");
-        }
-        match (self.answers, self.network_ok, self.utxo_index, self.synced) {
-            (false, _, _, _) => "no Kaspa node has responded yet".to_owned(),
-            (true, false, _, _) => format!("{endpoint} is on another network"),
-            (true, true, false, _) => format!("{endpoint} runs without --utxoindex"),
-            (true, true, true, false) => format!("{endpoint} is not synced"),
-            (true, true, true, true) if !self.is_read => format!("{endpoint} is synced, and {BEING_READ}"),
-            (true, true, true, true) => format!("{endpoint} is synced at DAA score {}", self.virtual_daa),
-        }
+    /// The first requirement that the node fails.
+    fn finding(&self, read: Option<ChainRead>) -> Option<Finding> {
+        let endpoint = self.endpoint.clone();
+        Some(match (&self.error, &self.coins_error) {
+            _ if self.is_ready() => return None,
+            (Some(error), _) => Finding::NodeFails { cause: error.to_string() },
+            _ if !self.answers => Finding::NoNode,
+            _ if !self.network_ok => Finding::NodeOnOtherNetwork { endpoint },
+            _ if !self.utxo_index => Finding::NodeWithoutIndex { endpoint },
+            _ if !self.synced => Finding::NodeNotSynced { endpoint },
+            (None, Some(cause)) => Finding::UtxosUnreadable { endpoint, cause: cause.clone() },
+            (None, None) => Finding::CatchingUp { endpoint, read },
+        })
     }
 }
 
 impl HealthReader {
-    /// The latest health.
     pub fn get(&self) -> NodeHealth {
         self.node.borrow().clone()
     }
 
-    /// The latest [`NodeHealth::message`], with the progress while the signer catches up.
-    pub fn message(&self) -> String {
-        let message = self.get().message();
-        match *self.read.borrow() {
-            Some(read) if message.ends_with(BEING_READ) => format!("{message}: {read}"),
-            Some(_) | None => message,
-        }
+    /// Why the node is not ready.
+    pub fn finding(&self) -> Option<Finding> {
+        self.get().finding(*self.read.borrow())
     }
 }
 
@@ -294,8 +283,7 @@ mod tests {
             NodeHealth { synced: false, ..ready.clone() },
             NodeHealth { is_read: false, ..ready.clone() },
         ] {
-            assert!(!lacking.is_ready(), "{}", lacking.message());
-            assert_ne!(lacking.message(), ready.message());
+            assert!(!lacking.is_ready() && lacking.finding(None).is_some(), "{lacking:?}");
         }
     }
 

@@ -18,7 +18,6 @@ const CALLS: usize = 21;
 /// The result of a test of a Kaspa node by [`try_node`].
 #[derive(Clone, Debug)]
 pub struct Trial {
-    /// The version of the node's program, as the node reports it.
     pub version: String,
     /// The name of the node's network. The test does not compare it with the group's.
     pub network: String,

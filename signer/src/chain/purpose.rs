@@ -10,9 +10,7 @@ pub(super) enum Purpose {
     Chain,
     /// Reading the group's UTXOs, which may be many.
     Coins,
-    /// Submitting transactions.
     Submissions,
-    /// Reading the reserve's UTXOs.
     Reserve,
 }
 

@@ -171,7 +171,6 @@ impl Node {
         self.latency_ms.load(Ordering::Relaxed)
     }
 
-    /// Closes all connections.
     pub async fn close(&self) {
         for endpoint in self.endpoints.iter() {
             for channel in endpoint.channels.iter().chain([&endpoint.survey]) {

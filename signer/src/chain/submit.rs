@@ -12,7 +12,6 @@ use super::{Node, NodeError, Refusal, purpose::Purpose, rpc::NodeConnection};
 
 const LIMIT: Duration = Duration::from_secs(5);
 
-/// A transaction to submit.
 #[derive(Clone, Debug)]
 pub enum Submission {
     /// A transaction of the group. With `replaces`, it is a fee bump (RBF) of a transaction that spends the same UTXO.
@@ -38,7 +37,6 @@ pub struct Submitter {
 }
 
 impl Submission {
-    /// Kaspa's id of the transaction.
     pub fn id(&self) -> TransactionId {
         match self {
             Self::Signed { transaction, .. } => transaction.id(),

@@ -59,7 +59,6 @@ pub(super) struct Watch {
     relevance: Relevance,
     /// The last block of the virtual chain that was reported to the core.
     cursor: Option<BlockId>,
-    /// The cursor's DAA score, if known.
     cursor_daa: Option<u64>,
     /// When the cursor was reported to the core, or else when this process started.
     cursor_seen: UnixSeconds,

@@ -37,7 +37,6 @@ pub(super) struct Target {
     token_file: Option<PathBuf>,
 }
 
-/// Where the API of a signer is.
 #[derive(Clone, Debug)]
 pub(super) enum Address {
     Url(Url),
@@ -50,9 +49,8 @@ pub(super) struct SignerClient {
     place: String,
 }
 
-/// The signer has refused a command.
 #[derive(Debug, thiserror::Error)]
-#[error("{}", .0.to_command_error())]
+#[error("the signer refuses ({}): {}", .0.code, .0.message)]
 pub(super) struct ApiRefusal(pub Refusal);
 
 impl Target {

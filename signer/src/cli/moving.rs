@@ -177,7 +177,6 @@ impl Successor {
 
 impl Predecessor {
     pub(super) async fn run(self) -> anyhow::Result<()> {
-        // `igra recover` reads these fields.
         let fields = ["predecessor", "history", "virtualDaa", "interventions", "stops"];
         let (mut signer, output) = match self {
             Self::Status(status) => return status.show(&fields).await,

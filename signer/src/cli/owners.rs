@@ -158,11 +158,9 @@ async fn early_end(signer: &mut SignerClient) -> anyhow::Result<String> {
     }
 }
 
-/// Standard input may stay open in an exec session, so YAML's end marker also ends it.
 fn read_document(file: &Path) -> anyhow::Result<String> {
     if file != Path::new("-") {
         return fs::read_to_string(file).with_context(|| format!("could not read {}", file.display()));
     }
-    let lines = io::stdin().lines().take_while(|line| !line.as_ref().is_ok_and(|line| line == "..."));
-    Ok(lines.collect::<io::Result<Vec<_>>>()?.join("\n") + "\n")
+    Ok(io::read_to_string(io::stdin())?)
 }

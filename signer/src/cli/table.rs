@@ -44,7 +44,6 @@ pub(super) fn say(text: impl fmt::Display) -> anyhow::Result<()> {
     }
 }
 
-/// Prints a value as JSON.
 pub(crate) fn say_json(value: &impl Serialize) -> anyhow::Result<()> {
     say(format!("{}\n", serde_json::to_string_pretty(value)?))
 }

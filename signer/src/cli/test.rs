@@ -8,15 +8,13 @@ use std::{path::PathBuf, time::Duration};
 
 use anyhow::{Context, bail};
 use clap::{Args, Subcommand};
+use igra_api::CheckStatus;
 use igra_api::Open;
 use igra_config::{Config, defaults::CONFIG_FILE};
 use igra_group::{Group, MemberIndex};
 use serde::Serialize;
 
-use crate::{
-    cli::{Output, table::Table},
-    health::CheckStatus,
-};
+use crate::cli::{Output, table::Table};
 
 pub(super) const EXAMPLES: &str = "Examples:
   igra-signer test kaspad

@@ -17,7 +17,8 @@ use igra_tx::{
 };
 use serde_json::json;
 
-use crate::handle::RuleNames;
+/// The names of the policy's spending limits (`volumes`), in the order in which the core has them.
+pub(crate) type RuleNames = std::sync::Arc<[String]>;
 
 /// The rules of the file, with the core's defaults for all that it leaves out.
 pub(crate) fn policy(file: &PolicyFile, group: &Group) -> Result<Policy, igra_tx::AddressError> {

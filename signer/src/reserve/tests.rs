@@ -56,7 +56,7 @@ fn a_failed_read_keeps_the_balances_marks_them_and_holds_back_no_refill() {
 
     let status = status(&shared);
     assert_eq!((status.funds.unwrap().balance_sompi.0, status.waiting_sompi.0), (kas(10_000), kas(20_030)));
-    assert_eq!(warning(&status).unwrap(), "the balances are not current, because the node is down");
+    assert_eq!(finding(&status).unwrap().code(), "reserve_stale");
 }
 
 #[test]
@@ -71,17 +71,20 @@ fn dust_at_the_cold_address_is_no_lock_and_opens_no_recovery() {
     let (shared, cold) = (funded(0, 0, NOW), descriptor().cold_script().clone());
     let dust = utxo(&cold, Sompi(20_000_000), 5);
     read(&shared, vec![dust.clone()], NOW);
-    assert_eq!((warning(&status(&shared)), status(&shared).funds.unwrap().recovery_at), (None, None));
+    assert_eq!((finding(&status(&shared)), status(&shared).funds.unwrap().recovery_at), (None, None));
 
     read(&shared, vec![dust, utxo(&cold, kas(7), DAA_SCORE - 30)], NOW);
 
-    assert!(warning(&status(&shared)).unwrap().contains("holds 7.2 KAS"));
+    assert_eq!(
+        finding(&status(&shared)),
+        Some(igra_status::Finding::ReserveLocked { amount: Sompi(720_000_000) })
+    );
     assert_eq!(status(&shared).funds.unwrap().recovery_at, Some(UnixSeconds(NOW.0 + 10)));
 }
 
 #[test]
 fn a_warning_about_the_cold_address_costs_a_stranger_a_thousandth_of_the_reserve() {
-    let warns = |cold_kas| warning(&status(&funded(10_000, cold_kas, NOW))).is_some();
+    let warns = |cold_kas| finding(&status(&funded(10_000, cold_kas, NOW))).is_some();
 
     assert_eq!([9, 10].map(warns), [false, true]);
 }

@@ -6,6 +6,7 @@ use igra_api::{Amount, Refill, RefillState, ReserveFunds, ReserveStatus};
 use igra_core::{Demand, Explanation, Reason, SessionView, Shortage, UnixSeconds};
 use igra_group::{SOMPI_PER_KAS, Sompi};
 use igra_scripts::reserve::{DAA_PER_SECOND, Outlook, Reserve};
+use igra_status::Finding;
 use igra_tx::Coin;
 
 use super::spends::Spends;
@@ -169,15 +170,14 @@ impl Reading {
     }
 }
 
-/// The reserve's problems, for `/health` and the group's web page.
-pub(crate) fn warning(status: &ReserveStatus) -> Option<String> {
+/// The reserve's worst problem, for `/health` and the group's web page.
+pub(crate) fn finding(status: &ReserveStatus) -> Option<Finding> {
     let locked = status.funds.and_then(|funds| {
         let least = LEAST_LOCKED.max(Sompi(funds.balance_sompi.0.0 / LEAST_LOCKED_FRACTION));
         (funds.cold_balance_sompi.0 >= least).then_some(funds.cold_balance_sompi)
     });
-    let locked = locked.map(|cold| format!("the cold address holds {cold}, which only the owners can take"));
-    let stale = status.stale.as_ref().map(|why| format!("the balances are not current, because {why}"));
-    locked.into_iter().chain(stale).reduce(|first, second| format!("{first}; {second}"))
+    let stale = status.stale.clone().map(|cause| Finding::ReserveStale { cause });
+    locked.map(|cold| Finding::ReserveLocked { amount: cold.0 }).or(stale)
 }
 
 fn sentence(Refill { state, missing_sompi: missing, at, .. }: Refill, now: UnixSeconds) -> String {

@@ -9,8 +9,8 @@ use tokio::{
 };
 
 use crate::{
-    handle::{Queues, Request},
     policy::Rules,
+    runtime::handle::{Queues, Request},
 };
 
 /// The most items that one turn takes from one queue. Messages count by their weight.

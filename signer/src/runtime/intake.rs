@@ -3,7 +3,7 @@
 use igra_core::{Input, Intake, VerifiedEvent};
 
 use super::{Signer, Turn};
-use crate::handle::{NoAnswer, Submitted};
+use crate::runtime::handle::{NoAnswer, Submitted};
 
 impl Signer {
     /// Passes the request to the core. The memory and disk limits do not apply to a request that is already known.

@@ -2,8 +2,10 @@
 
 use std::{
     fs::{self, Permissions},
+    io::{Read, Write},
     os::unix::fs::PermissionsExt,
-    process::{Command, Output},
+    process::{Command, Output, Stdio},
+    time::Duration,
 };
 
 use serde_json::{Value, json};
@@ -20,6 +22,26 @@ fn token(arguments: &[&str]) -> (String, String) {
     let made = signer(&[&["token", "--output", "json"], arguments].concat(), None);
     let made: Value = serde_json::from_slice(&made.stdout).unwrap();
     (made["token"].as_str().unwrap().to_owned(), made["entry"].to_string())
+}
+
+#[test]
+fn the_socket_serves_a_slow_reader_and_ends_with_its_input() {
+    let group = Group::new(None);
+    let alpha = group.start("alpha");
+    let mut socket = Command::new("timeout");
+    socket.args(["20", PROGRAM, "socket", "--config"]).arg(&alpha.config_file);
+    let mut socket = socket.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
+    let (mut input, mut output) = (socket.stdin.take().unwrap(), socket.stdout.take().unwrap());
+    let (mut connected, mut status) = ([0; 1], [0; 12]);
+
+    std::thread::sleep(Duration::from_secs(1));
+    output.read_exact(&mut connected).unwrap();
+    input.write_all(b"GET /v1/group HTTP/1.1\r\n\r\n").unwrap();
+    output.read_exact(&mut status).unwrap();
+    drop(input);
+
+    assert_eq!(&status, b"HTTP/1.1 200");
+    assert!(socket.wait().unwrap().success());
 }
 
 #[test]

@@ -5,7 +5,8 @@ use igra_group::{Group, SOMPI_PER_KAS, Sompi};
 
 use crate::{ChainView, FeeLimits, MAX_CHANGE, Proposal, ProposalKind, Script, exit, fee::settle};
 
-/// A member rejects split change once the wallet has this many UTXOs of the parts' size.
+/// A member rejects split change once the wallet has this many UTXOs of the parts' size. So a higher value needs a
+/// check of the other members' versions.
 pub const MAX_POOL: usize = 2_048;
 
 /// The most change outputs of a sweep or consolidation.

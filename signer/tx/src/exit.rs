@@ -7,17 +7,14 @@
 //! The L2 may read only one subnetwork, a [`Lane`]. A proposal has no field for the lane, so the proposal's payload
 //! begins with the lane, and the transaction's payload is the rest.
 
-mod format;
-
 use kaspa_consensus_core::{
     hashing::tx::{transaction_v0_id_preimage, v1_rest_digest},
     tx::Transaction,
 };
 use kaspa_hashes::{Hash, Hasher, HasherBase, PayloadDigest, TransactionID, TransactionV1Id};
 
-use self::format::NONCE_BYTES;
-pub(crate) use self::format::split_lane;
-pub use self::format::{IdPrefix, Lane, encode, on_lane, read};
+use crate::exit_format::NONCE_BYTES;
+pub use crate::exit_format::{IdPrefix, Lane, encode, on_lane, read};
 use crate::{CheckError, Proposal, kaspa};
 
 /// Returns the exit with the lowest nonce that gives its id the prefix. The proposal must not change afterwards. A

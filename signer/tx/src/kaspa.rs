@@ -16,7 +16,7 @@ use kaspa_consensus_core::{
 use kaspa_txscript::parse_script;
 
 pub use crate::script::{from_script_public_key, script_public_key};
-use crate::{Coin, Outpoint, Output, Proposal, TransactionId, exit::Lane};
+use crate::{Coin, Outpoint, Output, Proposal, TransactionId, exit_format::Lane};
 
 /// Version of every transaction of a group on the native subnetwork: the one that PSKT can sign.
 pub const VERSION: u16 = TX_VERSION;

@@ -65,6 +65,7 @@ mod combine;
 mod divide;
 mod draft;
 pub mod exit;
+mod exit_format;
 mod fee;
 mod funds;
 mod ids;

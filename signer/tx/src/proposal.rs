@@ -11,7 +11,7 @@ use igra_group::{Group, GroupId, Sompi};
 
 use crate::{
     Coin, EventKey, MAX_PAYMENTS, Outpoint, PayloadHash, ProposalId, ProposalKind, Script, Tag,
-    exit::{self, Lane},
+    exit_format::{self, Lane},
     payload,
 };
 
@@ -92,12 +92,12 @@ impl Proposal {
 
     /// The lane of an exit. None for the native subnetwork.
     pub fn lane(&self) -> Option<Lane> {
-        exit::split_lane(&self.payload).0
+        exit_format::split_lane(&self.payload).0
     }
 
     /// The payload of its transaction: its own, without the lane.
     pub fn chain_payload(&self) -> &[u8] {
-        exit::split_lane(&self.payload).1
+        exit_format::split_lane(&self.payload).1
     }
 
     /// The outpoints that it spends.

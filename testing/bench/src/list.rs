@@ -3,7 +3,8 @@
 use std::time::Instant;
 
 use igra_group::Network;
-use igra_signer::{events::list, keys::test_keys::address};
+use igra_lists as list;
+use igra_signer::keys::test_keys::address;
 use igra_tx::Script;
 
 const LINES: usize = 100_000;

@@ -1,6 +1,7 @@
 //! The basic scenarios: a group is installed, pays, refuses bad input, and survives everyday failures.
 
 use anyhow::{Context, Result, ensure};
+use igra_status::Finding;
 use serde_json::{Value, json};
 
 use crate::{
@@ -139,7 +140,7 @@ pub async fn a_wrong_key_shows_in_the_status(stage: &Stage) -> Result<String> {
     .await?;
     let shell = &Shell::new(stage, namespace)?;
     Status::with(shell, name, "kubectl describe pod wrong-beta-0").await?.says(&["exit code 78"])?;
-    Status::with(shell, name, "cannot pay: the wallet has no funds")
+    Status::with(shell, name, &format!("cannot pay: {}", Finding::Unfunded))
         .await?
         .holds(shell, &stage.recipient)
         .await?;

@@ -130,7 +130,7 @@ async fn takes_new_stores_and_his_own_tokens(vault: &Vault<'_>) -> Result<()> {
     set_setting(vault, "/api/tokensFile", &json!("/etc/igra/config/policy.yaml")).await?;
     set_setting(vault, "/dataDir", &json!("/var/lib/igra/his")).await?;
     restart(vault).await?;
-    all_say(vault, "nobody has confirmed the policy").await?;
+    all_say(vault, "policy_unconfirmed").await?;
     for member in ATTACKED {
         let pod = format!("pod/{}", vault.fleet.pod(member));
         let api = Forward::open(&vault.fleet.kubectl, VAULT, &pod, 8080).await?;
@@ -161,7 +161,7 @@ async fn is_invalid(vault: &Vault<'_>, cause: &str) -> Result<()> {
 async fn all_say(vault: &Vault<'_>, words: &str) -> Result<()> {
     until(&format!("{ATTACKED:?} say {words:?}"), 150, async || {
         let members = vault.fleet.status().await?["members"].take();
-        let says = |at: usize| members[at]["message"].as_str().is_some_and(|message| message.contains(words));
+        let says = |at: usize| members[at]["findings"].to_string().contains(words);
         Ok(if (0..ATTACKED.len()).all(says) { Ok(()) } else { Err(members.to_string()) })
     })
     .await

@@ -5,6 +5,7 @@
 use std::time::{Duration, Instant};
 
 use anyhow::{Result, ensure};
+use igra_status::Finding;
 use serde_json::{Value, json};
 
 use crate::{
@@ -38,7 +39,7 @@ pub async fn the_runbook_says_why(stage: &mut Stage) -> Result<String> {
 
     let rent = group.ask(stage, "rent").await?;
     group.hangs_because(stage, &rent, "funds_missing").await?;
-    status_says(stage, "cannot pay: the wallet has no funds").await?;
+    status_says(stage, &format!("cannot pay: {}", Finding::Unfunded)).await?;
     stage.node.fund(&group.fleet.address()?, "100").await?;
     stage.node.fund(&group.fleet.address()?, "100").await?;
     stage.node.mine(50).await?;
@@ -65,7 +66,7 @@ pub async fn the_runbook_says_why(stage: &mut Stage) -> Result<String> {
     let fuel = group.ask(stage, "fuel").await?;
     group.hangs_because(stage, &fuel, "quarantined").await?;
     member_shows(stage, TROUBLED, "missing:").await?;
-    status_says(stage, "beta: quarantine").await?;
+    status_says(stage, "! beta: ").await?;
     until("the group has moved its coins and pays", 300, async || {
         stage.node.mine(20).await?;
         let session = group.api.event(&fuel).await?.unwrap_or_default();

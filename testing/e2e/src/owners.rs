@@ -84,10 +84,7 @@ async fn a_new_volume_gets_the_owners_policy(stage: &Stage, shell: &Shell<'_>) -
     fleet.condition("Ready", "False", 60).await?;
     fleet.condition("Ready", "True", 300).await?;
     shell
-        .refused(
-            "igra policy confirm policy.yaml.old --group bank --timeout 0s --yes",
-            "this member has a different policy",
-        )
+        .refused("igra policy confirm policy.yaml.old --group bank --timeout 0s --yes", "nothing_to_do")
         .await?;
     follow(shell, "Confirm the policy after a new PVC or a quarantine").await?;
     fleet.condition("Ready", "True", 180).await.map(drop)

@@ -6,6 +6,7 @@ pub mod new_user;
 mod origin;
 pub mod recreated;
 pub mod reverted;
+pub mod situations;
 
 use std::fs;
 

@@ -1,7 +1,8 @@
 //! Checks after a fault that `igra status` tells the truth, and that its advice works.
 
 use anyhow::{Context, Result, ensure};
-use serde_json::json;
+use igra_status::Finding;
+use serde_json::{Value, json};
 
 use crate::{
     host::{HostProcess, Signal},
@@ -38,6 +39,36 @@ impl Status {
         .await
     }
 
+    /// Waits until the status of the shell's group has a cause with this code.
+    pub async fn with_code(shell: &Shell<'_>, code: &str) -> Result<Self> {
+        until(&format!("igra status to find {code}"), 180, async || {
+            let status: Value =
+                shell.run(&format!("igra status {} --output json", shell.group)).await?.parse()?;
+            let is_found =
+                status["causes"].as_array().into_iter().flatten().any(|cause| cause["code"] == code);
+            Ok(if is_found { Ok(()) } else { Err(status["causes"].to_string()) })
+        })
+        .await?;
+        Self::of(shell, shell.group).await
+    }
+
+    pub fn count(&self, words: &str) -> usize {
+        self.0.matches(words).count()
+    }
+
+    /// The command of the next step.
+    pub fn advice(&self) -> Option<&str> {
+        Some(self.0.split_once("\nNext, ")?.1.lines().nth(1)?.trim())
+    }
+
+    /// Runs a command on a terminal, for a person who answers each question with yes.
+    pub async fn follow(shell: &Shell<'_>, command: &str) -> Result<String> {
+        std::fs::write(shell.folder.join("advice.sh"), command)?;
+        shell
+            .run("yes | head -n 9 | timeout 10m script -qec 'sh advice.sh' advice.log >&2; cat advice.log")
+            .await
+    }
+
     pub fn says(self, words: &[&str]) -> Result<Self> {
         ensure!(words.iter().all(|it| self.0.contains(it)), "the status lacks one of {words:?}:\n{}", self.0);
         Ok(self)
@@ -54,14 +85,20 @@ impl Status {
                 format!("igra pay {payee} 1.01 --group {group} --id probe-$(date +%s%N) --timeout 2m");
             shell.run(&probe).await.with_context(|| format!("the group did not pay after:\n{text}"))?;
         }
-        let advised = text.split_once("\nNext, ").and_then(|(_, step)| step.lines().nth(1));
+        let advised = self.advice();
         ensure!(advised.is_some() || state.starts_with("ready"), "the status has no next step:\n{text}");
         if let Some(command) = advised {
-            std::fs::write(shell.folder.join("advice.sh"), command)?;
-            let on_terminal = "yes | head -n 9 | timeout 10m script -qec 'sh advice.sh' /dev/null >&2";
-            shell.run(on_terminal).await.with_context(|| format!("the advice failed after:\n{text}"))?;
+            Self::follow(shell, command)
+                .await
+                .with_context(|| format!("the advice failed after:\n{text}"))?;
         }
         Ok(())
+    }
+}
+
+impl std::fmt::Display for Status {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        self.0.fmt(f)
     }
 }
 
@@ -111,11 +148,11 @@ pub async fn tells_the_truth(stage: &Stage) -> Result<String> {
 async fn without_operator(shell: &Shell<'_>, operator: &str) -> Result<()> {
     let stage = shell.stage;
     shell.run(&format!("kubectl scale {operator} --replicas 0")).await?;
-    holds_once_it_says(shell, &stage.recipient, "the operator is not running").await?;
-    shell.refused("igra check treasury", "unknown   health          the operator is not running").await?;
+    Status::with_code(shell, "operator_gone").await?.holds(shell, &stage.recipient).await?;
+    shell.refused("igra check treasury", "unknown   health").await?;
     for (member, words) in [
-        ("gamma", ["can pay, with 2 of 3", "! gamma: no pod"]),
-        ("beta", ["state    cannot pay", "! beta, gamma: no pod"]),
+        ("gamma", ["can pay, with 2 of 3", &format!("! gamma: {}", Finding::NoPod)]),
+        ("beta", ["state    cannot pay", &format!("! beta, gamma: {}", Finding::NoPod)]),
     ] {
         shell
             .run(&format!(
@@ -125,6 +162,7 @@ async fn without_operator(shell: &Shell<'_>, operator: &str) -> Result<()> {
             .await?;
         holds(stage, &words).await?;
     }
+    Status::of(shell, GROUP).await?.says(&["kubectl describe deployments"])?;
     // A member without peers cannot sign either.
     holds_once_it_says(shell, &stage.recipient, "cannot pay: 0 of 3").await
 }

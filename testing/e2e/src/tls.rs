@@ -20,10 +20,14 @@ pub async fn is_switched_on_and_renewed(stage: &Stage) -> Result<String> {
         .await?;
     until("the status to name the missing Secret", 90, async || {
         let members = fleet.status().await?["members"].to_string();
-        Ok(if members.contains("Secret kiosk-tls") { Ok(()) } else { Err(members) })
+        Ok(if members.contains("waits_for_volumes") && members.contains("kiosk-tls") {
+            Ok(())
+        } else {
+            Err(members)
+        })
     })
     .await?;
-    status::holds_once_it_says(&shell, &shop, "Secret kiosk-tls").await?;
+    status::holds_once_it_says(&shell, &shop, "kiosk-tls").await?;
     issue(&shell, "first").await?;
     fleet.wait_for_change().await?;
     await_serving(&shell, "first").await?;

@@ -113,7 +113,7 @@ async fn another_members_role_is_refused(shell: &Shell<'_>) -> Result<()> {
 
 async fn a_deleted_role_is_a_warning(shell: &Shell<'_>, vault: &Vault) -> Result<()> {
     vault.delete("auth/jwt/role/igra_treasury_treasury_beta")?;
-    let status = Status::with(shell, GROUP, "do not restart this member").await?;
+    let status = Status::with_code(shell, "vault_login_fails").await?;
     status.says(&["ready, but see the warnings below"])?.holds(shell, &shell.stage.recipient).await
 }
 

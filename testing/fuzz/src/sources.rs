@@ -81,10 +81,9 @@ pub fn submission(bytes: &[u8]) {
 
 /// A list in CSV. Its good lines have different ids.
 pub fn list(bytes: &[u8]) {
-    let lines =
-        igra_events::list::read(bytes, "desk", Network::Simnet, &Default::default(), &Default::default())
-            .map(|it| it.list.lines)
-            .unwrap_or_default();
+    let lines = igra_lists::read(bytes, "desk", Network::Simnet, &Default::default(), &Default::default())
+        .map(|it| it.list.lines)
+        .unwrap_or_default();
     assert!(lines.is_sorted_by(|a, b| a.number < b.number));
     let mut ids = BTreeSet::new();
     assert!(lines.into_iter().flat_map(|line| line.request).all(|request| ids.insert(request.id)));

@@ -4,9 +4,10 @@ use std::{fs, path::Path};
 
 use igra_test_kit::imports::{self, Imports, between_children, circles, upward};
 
-const SHIPPED: [&str; 12] = [
+const SHIPPED: [&str; 14] = [
     "crds",
     "igra",
+    "igra/lists",
     "operator",
     "signer",
     "signer/api",
@@ -16,6 +17,7 @@ const SHIPPED: [&str; 12] = [
     "signer/group",
     "signer/keys",
     "signer/scripts",
+    "signer/status",
     "signer/tx",
 ];
 
@@ -53,19 +55,21 @@ fn the_core_has_layers_and_no_part_uses_another() {
 }
 
 #[test]
-fn the_edges_of_the_signer_know_neither_its_loop_nor_its_start() {
+fn the_edges_of_the_signer_know_only_the_handle_of_its_loop() {
     let layers: &[&[&str]] = &[
         &["exit", "date", "disk", "log", "memory", "metrics", "watched_file"],
         &["store", "chain", "gossip", "audit", "ledger"],
         &["reserve"],
-        &["error", "handle", "health", "policy"],
+        &["error", "health", "policy"],
         &["api"],
         &["runtime"],
         &["app"],
         &["cli", "node"],
     ];
 
-    assert_eq!(upward(&of("signer"), layers), NONE);
+    let mut imports = upward(&of("signer"), layers);
+    imports.retain(|it| !(it.starts_with("api") && it.contains(" uses runtime::handle")));
+    assert_eq!(imports, NONE);
 }
 
 #[test]

@@ -27,6 +27,10 @@ const CRATES: [&str; 1] = ["igra_api"];
 /// What `docs/reference/releases.md#rust-api` announces: structs gain fields, and enums gain variants.
 const ANNOUNCED: [&str; 2] = ["constructible_struct_adds_field", "enum_variant_added"];
 
+/// The methods that are gone on purpose. The changelog has their replacements.
+const REMOVED: [&str; 3] =
+    ["Refusal::to_command_error", "Refusal::from_command_error", "RequestStop::is_named_in"];
+
 /// Each finding in the tool's output starts with this.
 const FINDING: &str = "--- failure ";
 
@@ -111,7 +115,8 @@ fn unannounced(output: &str, moved: &[String]) -> Vec<String> {
                 && moved.iter().any(|name| place.contains(&format!("::{name}, previously")))
         };
         let places = places.lines().take_while(|line| !line.trim().is_empty());
-        let places = places.filter(|place| !ANNOUNCED.contains(&lint) && !is_moved(place));
+        let is_removed = |place: &str| REMOVED.iter().any(|name| place.contains(&format!("{name}, previously")));
+        let places = places.filter(|place| !ANNOUNCED.contains(&lint) && !is_moved(place) && !is_removed(place));
         found.extend(places.map(|place| format!("{lint}: {}", place.trim())));
     }
     found

@@ -4,20 +4,20 @@ use std::path::Path;
 
 use anyhow::{Context, Result};
 use futures::future::{join_all, try_join_all};
-use igra_api::{CheckStatus, HealthCheck, routes};
-use igra_config::health::OWNERS;
+use igra_api::routes;
 use igra_crds::{
-    ConditionType, MemberStatus, SettingsState, SignerGroup, SignerGroupStatus,
+    ConditionType, SettingsState, SignerGroup, SignerGroupStatus,
     checklist::{Id, Item, Settings},
     role::Role,
 };
+use igra_status::{Finding, check};
 use k8s_openapi::{api::core::v1::Pod, apimachinery::pkg::apis::meta::v1::Condition};
 use kube::ResourceExt;
 
 use super::bucket;
 use crate::{
     backup::Damaged,
-    cluster::{Cluster, operator::Stored},
+    cluster::{Cluster, operator::Stored, secrets_of},
     connect::{ClusterGroup, port_forward},
     keys::member,
     terminal::{Progress, duration, in_words, now},
@@ -31,7 +31,7 @@ pub struct RunningGroup {
     /// `None` if it is out of date.
     status: Option<SignerGroupStatus>,
     /// The health checks of each member that the status calls ready. The status learns of a halt only seconds later.
-    checks: Result<Vec<(String, Vec<HealthCheck>)>>,
+    checks: Result<Vec<(String, Vec<Finding>)>>,
     images: Result<Vec<String>>,
     /// In seconds. `None` if there was no backup.
     backup_age: Result<Option<u64>>,
@@ -51,11 +51,11 @@ impl RunningGroup {
             images(cluster, group),
             backup_age(cluster, group),
             bucket::newest(cluster, group, bucket_env),
-            missing_secrets(cluster, group),
+            cluster.missing_secrets(secrets_of(group).into_keys()),
             plain_copies(cluster, group)
         );
         if let Stored::Unchecked(_) = stored {
-            stored.trouble().iter().for_each(|trouble| Progress::new().warn(trouble));
+            stored.finding().iter().for_each(|finding| Progress::new().warn(finding.to_string()));
         }
         let status = group.status.clone().filter(|_| !stored.is_outdated());
         let age_in_bucket = newest.map(|time| time.map(|time| now().saturating_sub(time)));
@@ -63,22 +63,13 @@ impl RunningGroup {
     }
 }
 
-async fn checks(cluster: &Cluster, group: &SignerGroup) -> Result<Vec<(String, Vec<HealthCheck>)>> {
+async fn checks(cluster: &Cluster, group: &SignerGroup) -> Result<Vec<(String, Vec<Finding>)>> {
     let ready = group.status.iter().flat_map(|status| &status.members).filter(|member| member.ready);
     try_join_all(ready.map(async |member| {
         let (name, health) = (&member.name, port_forward::health(cluster, group, &member.name).await);
-        Ok((name.clone(), health.with_context(|| format!("could not ask {name}"))?.checks))
+        Ok((name.clone(), check::findings(&health.with_context(|| format!("could not ask {name}"))?)))
     }))
     .await
-}
-
-async fn missing_secrets(cluster: &Cluster, group: &SignerGroup) -> Result<Vec<String>> {
-    let (spec, api) = (&group.spec, &group.spec.api);
-    let local = spec.members.iter().flat_map(|member| &member.local);
-    let keys = local.flat_map(|it| [&it.key_secret_ref].into_iter().chain(&it.key_password_secret_ref));
-    let named = keys.chain(&api.tokens_secret_ref).chain(&api.tls_secret_ref).map(|it| it.name.clone());
-    let companions = Role::declared(spec).map(|role| role.object_name(&group.name_any()));
-    cluster.missing_secrets(named.chain(companions)).await
 }
 
 async fn plain_copies(cluster: &Cluster, group: &SignerGroup) -> Result<Vec<String>> {
@@ -144,10 +135,9 @@ fn health(settings: &Settings<'_>, running: Option<&RunningGroup>) -> Item {
     let outdated =
         status.members.iter().filter(|it| it.settings.is_some_and(|it| it != SettingsState::Updated));
     let outdated = outdated.map(|member| format!("{} does not run the current settings yet", member.name));
-    let warnings = checks.iter().flatten().flat_map(|(member, checks)| {
-        let troubles = checks.iter().filter(|check| check.status != CheckStatus::Pass && !is_timelock(check));
-        troubles.map(move |HealthCheck { name, message, .. }| format!("{member}: {name}: {message}"))
-    });
+    let causes =
+        igra_status::causes(checks.iter().flatten().map(|(name, found)| (name.as_str(), found.as_slice())));
+    let warnings = causes.iter().map(ToString::to_string);
     match (Vec::from_iter(conditions.chain(outdated).chain(warnings)).join("; "), checks) {
         (troubles, _) if !troubles.is_empty() => {
             Id::Health.unmet(troubles, "look up the cause in docs/runbook.md#start-here")
@@ -155,11 +145,6 @@ fn health(settings: &Settings<'_>, running: Option<&RunningGroup>) -> Item {
         (_, Err(error)) => Id::Health.unknown(in_words(error)),
         (_, Ok(_)) => Id::Health.met("all local members and companions work"),
     }
-}
-
-/// Every change of a signed policy causes this warning, and waiting is the only safe way to end it.
-fn is_timelock(check: &HealthCheck) -> bool {
-    check.name == OWNERS && check.status == CheckStatus::Warn
 }
 
 fn secrets(running: &RunningGroup) -> Item {
@@ -201,11 +186,9 @@ fn as_condition(id: Id, kind: ConditionType, status: Result<&SignerGroupStatus, 
 
 fn image(settings: &Settings<'_>, running: Option<&RunningGroup>) -> Item {
     let mut members = running.iter().flat_map(|it| &it.status).flat_map(|status| &status.members);
-    if let Some(member) =
-        members.find(|it| it.message.iter().any(|it| it.contains(MemberStatus::OTHER_IMAGE)))
-    {
+    if let Some(member) = members.find(|it| it.findings().contains(&Finding::OtherImage)) {
         return Id::Image.unmet(
-            format!("{} {}", member.name, MemberStatus::OTHER_IMAGE),
+            format!("{} {}", member.name, Finding::OtherImage),
             "find out who changed the image, because it can read the member's keys. Then delete the pod",
         );
     }
@@ -252,7 +235,7 @@ fn backups(running: &RunningGroup, oldest: u64) -> Item {
 mod tests {
     use anyhow::anyhow;
     use igra_crds::{GroupPolicySpec, checklist::ItemStatus, convert::group_of};
-    use serde_json::{Map, Value, json};
+    use serde_json::{Value, json};
 
     use super::*;
 
@@ -275,10 +258,10 @@ mod tests {
                 |it| it.status.as_mut().unwrap().members[0].settings = Some(SettingsState::Outdated),
                 &[(Id::Health, ItemStatus::Unmet)],
             ),
-            (|it| check(it, "certificate", CheckStatus::Warn), &[(Id::Health, ItemStatus::Unmet)]),
-            (|it| check(it, "alarm", CheckStatus::Fail), &[(Id::Health, ItemStatus::Unmet)]),
-            (|it| check(it, OWNERS, CheckStatus::Fail), &[(Id::Health, ItemStatus::Unmet)]),
-            (|it| check(it, OWNERS, CheckStatus::Warn), &[]),
+            (|it| check(it, Finding::KeyNotWrapped), &[(Id::Health, ItemStatus::Unmet)]),
+            (|it| check(it, Finding::Frozen), &[(Id::Health, ItemStatus::Unmet)]),
+            (|it| check(it, Finding::PolicyUnconfirmed), &[(Id::Health, ItemStatus::Unmet)]),
+            (|it| check(it, Finding::Timelock { until: igra_core::UnixSeconds(5) }), &[]),
             (|it| it.checks = Err(anyhow!("forbidden")), &[(Id::Health, ItemStatus::Unknown)]),
             (
                 |it| it.status = None,
@@ -289,10 +272,7 @@ mod tests {
                 &[(Id::Image, ItemStatus::Warning)],
             ),
             (
-                |it| {
-                    it.status.as_mut().unwrap().members[0].message =
-                        Some(MemberStatus::OTHER_IMAGE.to_owned())
-                },
+                |it| it.status.as_mut().unwrap().members[0].findings = vec![json!(Finding::OtherImage)],
                 &[(Id::Image, ItemStatus::Unmet)],
             ),
             (|it| it.images = Err(anyhow!("forbidden")), &[(Id::Image, ItemStatus::Unknown)]),
@@ -341,9 +321,8 @@ mod tests {
         }
     }
 
-    fn check(running: &mut RunningGroup, name: &str, status: CheckStatus) {
-        let check = HealthCheck::new(name.to_owned(), status, String::new(), Map::new(), 0);
-        running.checks = Ok(vec![("alpha".to_owned(), vec![check])]);
+    fn check(running: &mut RunningGroup, finding: Finding) {
+        running.checks = Ok(vec![("alpha".to_owned(), vec![finding])]);
     }
 
     fn condition(running: &mut RunningGroup, at: usize, status: &str) {

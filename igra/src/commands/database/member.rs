@@ -9,6 +9,7 @@ use std::{
 use anyhow::{Context, Result, bail, ensure};
 use igra_api::{MemberState, routes};
 use igra_crds::{ConditionType, Reason, SignerGroup};
+use igra_status::kubectl;
 use kube::ResourceExt;
 use tempfile::NamedTempFile;
 
@@ -18,7 +19,7 @@ use super::{
     volume::Volume,
 };
 use crate::{
-    cluster::{Cluster, Suspension, SuspensionAnnotation, kubectl},
+    cluster::{Cluster, Suspension, SuspensionAnnotation},
     connect::{ClusterGroup, PodExec},
     terminal::{Progress, now},
 };
@@ -68,12 +69,12 @@ impl<'a> DatabaseMember<'a> {
     }
 
     pub async fn state(&self) -> Result<MemberState> {
-        self.pod().status("quarantine").await
+        self.pod().json::<MemberState>(&["quarantine", "status"]).await
     }
 
     /// `false` if the member does not respond.
     pub async fn awaits_policy_confirmation(&self) -> bool {
-        let state = self.pod().status("policy").await;
+        let state = self.pod().json::<MemberState>(&["policy", "status"]).await;
         state.is_ok_and(|state| state.signed_policy.is_some_and(|policy| !policy.confirmed))
     }
 

@@ -1,9 +1,8 @@
 //! Counts the members that can sign, as the operator does during a rollout.
 
 use anyhow::{Context, Result};
-use igra_config::health::{ABLE, GOSSIP};
 use igra_crds::{SignerGroup, convert::group_of, rollout::needed_here};
-use serde::Deserialize;
+use igra_status::check::ABLE;
 
 use crate::{
     cluster::Cluster,
@@ -75,9 +74,7 @@ impl<'a> QuorumCount<'a> {
 
 /// The members that can approve payments, as this member sees them.
 async fn able_members(cluster: &Cluster, group: &SignerGroup, member: &str) -> Option<Vec<String>> {
-    let health = port_forward::health(cluster, group, member).await.ok()?;
-    let gossip = health.checks.iter().find(|check| check.name == GOSSIP)?;
-    Vec::deserialize(gossip.details.get(ABLE)?).ok()
+    ABLE.read(&port_forward::health(cluster, group, member).await.ok()?)
 }
 
 #[cfg(test)]

@@ -3,12 +3,12 @@
 use anyhow::{Result, ensure};
 use igra_crds::{SignerGroup, convert::group_of};
 use igra_keys::Backup;
+use igra_status::kubectl;
 use kube::ResourceExt;
 use serde_json::json;
 
 use super::Init;
 use crate::{
-    cluster::kubectl,
     keys::{Joined, KeyLocations, KeysAre, entries, member},
     terminal::Progress,
 };

@@ -4,11 +4,12 @@ use anyhow::{Result, ensure};
 use igra_config::SignedPolicy;
 use igra_crds::{ConditionStatus, ConditionType};
 use igra_group::Group;
+use igra_status::kubectl;
 use serde_json::json;
 
 use super::Init;
 use crate::{
-    cluster::{Cluster, kubectl, ready},
+    cluster::{Cluster, ready},
     policy::file,
     terminal::{Output, Progress},
 };

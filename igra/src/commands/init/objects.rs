@@ -176,7 +176,6 @@ impl Init {
     }
 }
 
-/// The member and the URL of a `--node`.
 fn split(node: &str) -> (Option<&str>, &str) {
     let named = node.split_once('=').filter(|(name, _)| !name.contains(':'));
     named.map_or((None, node), |(name, url)| (Some(name), url))

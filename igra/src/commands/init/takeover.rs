@@ -39,10 +39,10 @@ impl Init {
         }
         let mut lacking = Vec::new();
         for member in local.map(|member| PodExec::new(cluster, group, &member.name)) {
-            let look = async || member.status("predecessor").await;
+            let look = async || member.group().await.map(|view| view.state);
             let reads = async || match look().await {
                 Ok(view) if group_view::history(&view)?.decided => Ok(None),
-                Err(error) if exec::is_forbidden(&error) => Err(error),
+                Err(error) if exec::is_hopeless(&error) => Err(error),
                 Ok(_) | Err(_) => Ok(Some(format!("{} to start and to read the chain", member.member))),
             };
             if let Err(error) = progress.wait(*self.timeout, reads).await {
@@ -61,7 +61,7 @@ impl Init {
             progress.ask(|| confirm::ask(QUESTION, false))?;
         }
         for member in lacking {
-            member.run(&["predecessor", "complete", "--reason", REASON]).await?;
+            crate::backup::history::declare_complete(&member, REASON).await?;
             progress.done(format!(
                 "{} has recorded that no Igra signer has paid from this wallet",
                 member.member

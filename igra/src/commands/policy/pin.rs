@@ -2,7 +2,7 @@
 
 use std::path::PathBuf;
 
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Result, bail, ensure};
 use clap::Args;
 use igra_config::SignedPolicy;
 use igra_crds::{ConditionType, SignerGroup, convert::signed_policy};
@@ -174,16 +174,13 @@ impl Pin {
         member: SecretReplacement<'a>,
         owners: Digest,
     ) -> Result<(SecretReplacement<'a>, Option<Secret>)> {
-        let name = member.name;
         let member = member.pinned(owners);
+        // A pinned member signs nothing until this command has confirmed its policy, which an older signer cannot take.
+        if !member.was_interrupted() && member.pod.is_ready().await? == Some(true) {
+            member.pod.group().await?;
+        }
         if member.is_current() {
             return Ok((member, None));
-        }
-        if !member.was_interrupted() && member.pod.is_ready().await? == Some(true) {
-            let knows_owners = member.pod.run(&["pin", "--help"]).await;
-            knows_owners.with_context(|| {
-                format!("could not verify that the signer of {name} supports owners: has it been upgraded?")
-            })?;
         }
         let secret = member.new_secret(&self.login).await?;
         Ok((member, Some(secret)))

@@ -10,11 +10,12 @@ use igra_config::VaultSettings;
 use igra_crds::SignerGroup;
 use igra_group::{Digest, Group, Network, TransportId};
 use igra_keys::Backup;
+use igra_status::kubectl;
 use k8s_openapi::api::core::v1::Secret;
 use kube::ResourceExt;
 
 use crate::{
-    cluster::{Cluster, kubectl},
+    cluster::Cluster,
     connect::hosts,
     keys::{
         Passphrase, Wrapping,

@@ -9,13 +9,14 @@ use igra_crds::{
     convert::{group_of, local_nodes, rules_as_signed, signed_policy},
 };
 use igra_group::Digest;
+use igra_status::kubectl;
 use kube::{Api, ResourceExt, api::ListParams};
 use serde_json::{Value, json};
 
 use super::keys::KeyBackups;
 use crate::{
     backup::{BackupLocation, Damaged, Saved, saved},
-    cluster::{Cluster, SuspensionAnnotation, as_applied, kubectl},
+    cluster::{Cluster, SuspensionAnnotation, as_applied},
     keys::vault,
     policy::{Document, check_for, confirmation::show, describe, unknown_field},
     terminal::{lines_as_text, time},

@@ -69,7 +69,7 @@ pub async fn give(
     };
     let count = seen.taken.len();
     let give = async |member: &PodExec| match async {
-        member.feed(&["predecessor", "requests", "-"], file.reopen()?).await
+        member.import(&["predecessor", "requests", "-"], file.reopen()?).await
     }
     .await
     {

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use anyhow::{Context, Result, anyhow};
-use igra_api::{AcceptedToken, ErrorCode, routes};
+use igra_api::{AcceptedToken, AdminRequest, ErrorCode, SavedStop, routes};
 use igra_core::StopView;
 use igra_crds::{ConditionType, GroupPolicy, RECOVERED, SignerGroup};
 use igra_group::Digest;
@@ -12,13 +12,12 @@ use kube::{
     api::{Patch, PatchParams},
 };
 use serde_json::{Value, json};
-use zeroize::Zeroizing;
 
 use super::{check_quorum, keys::Restored, plan::Plan};
 use crate::{
     backup::{AwaitedPolicy, Hold, Saved, is_needless_stop, is_unknown_key},
     cluster::{Cluster, Suspension, SuspensionAnnotation, apply, ready},
-    connect::{PodExec, Signer, exec, group_view, is_refusal},
+    connect::{PodExec, exec, group_view, is_refusal},
     keys::{Credentials, Tokens, access_request::person, certificate},
     policy::confirmation::PolicyConfirmation,
     terminal::{Progress, confirm, in_words, now, time},
@@ -111,7 +110,7 @@ impl Recovery<'_> {
                     }
                     started.push(member);
                 }
-                Err(error) if exec::is_forbidden(&error) => return Err(error),
+                Err(error) if exec::is_hopeless(&error) => return Err(error),
                 // It ran before this command, perhaps in a group that pays.
                 Err(error) if !local.suspend => {
                     return Err(error.context(format!(
@@ -132,9 +131,9 @@ impl Recovery<'_> {
 
     async fn brief(&self, member: &PodExec) -> Result<()> {
         let (Saved { about, history, .. }, name) = (&self.plan.saved, &member.member);
-        let starts = async || match member.status("predecessor").await {
+        let starts = async || match member.group().await {
             Ok(view) => group_view::history(&view).map(|_| None),
-            Err(error) if exec::is_forbidden(&error) => Err(error),
+            Err(error) if exec::is_hopeless(&error) => Err(error),
             Err(_) => {
                 let status =
                     self.cluster.groups().get(&self.plan.group.name_any()).await?.status.unwrap_or_default();
@@ -148,7 +147,7 @@ impl Recovery<'_> {
         };
         self.progress.wait(self.timeout.min(STARTS_WITHIN), starts).await?;
         // A restored PVC may remember the end of the same halt from an earlier recovery.
-        let view = member.status("quarantine").await?;
+        let view = member.group().await?;
         if about.before_move || view.quarantine.is_some() || !Hold::AwaitsRepeatedCancels.was_lifted_at(&view)
         {
             self.hold(member).await?;
@@ -156,7 +155,7 @@ impl Recovery<'_> {
         history.give_cancelled(member, &self.reason).await?;
         self.give_stops(member).await?;
         if view.is_copy() {
-            member.run(&["quarantine", "rejoin", "--reason", &self.reason]).await?;
+            member.call(routes::REJOIN, &AdminRequest::new(self.reason.clone())).await?;
         }
         self.progress.done(format!("{name} is running, and has the backup's cancels, vetoes and freezes"));
         Ok(())
@@ -173,13 +172,11 @@ impl Recovery<'_> {
     /// Fails unless the member then has every saved stop that is in force under its policy.
     async fn give_stops(&self, member: &PodExec) -> Result<()> {
         let name = &member.member;
-        let mut signer = Signer::of(self.cluster, &self.plan.group, name, &Zeroizing::default());
         for StopView { ruling, by, hash, .. } in &self.plan.saved.about.stops {
-            let Err(refused) = signer.call(routes::RULE, ruling).await else { continue };
+            let Err(refused) = member.call(routes::RULE, ruling).await else { continue };
             let why_needless = if refused.downcast_ref().is_some_and(is_unknown_key) {
-                let (guardian, json) = (format!("--by={by}"), serde_json::to_string(ruling)?);
-                match member.run(&["quarantine", "restore-stop", guardian.as_str(), json.as_str()]).await {
-                    Ok(()) => continue,
+                match member.call(routes::RESTORE_STOP, &SavedStop::new(ruling.clone(), by.clone())).await {
+                    Ok(_) => continue,
                     Err(error) if is_refusal(&error, ErrorCode::NothingToDo) => error,
                     Err(error) => {
                         return Err(
@@ -242,14 +239,14 @@ impl Recovery<'_> {
     /// Skips a member that is not halted: an earlier run has finished there, and the timelock may have ended since.
     async fn restart_timelock(&self, member: &PodExec, newest: Digest) -> Result<()> {
         let Some(previous) = &self.plan.previous else { return Ok(()) };
-        if member.status("halt").await?.halt.is_none() {
+        if member.group().await?.halt.is_none() {
             return Ok(());
         }
-        let (name, hash, file) = (&member.member, newest.to_string(), previous.to_yaml() + "...\n");
-        let arguments =
-            ["policy", "confirm", "--previous", "-", "--reason", self.reason.as_str(), hash.as_str()];
-        let restarts = async || match member.feed(&arguments, file.as_bytes()).await {
-            Ok(()) => Ok(None),
+        let (name, mut restart) =
+            (&member.member, igra_api::PolicyConfirmation::new(newest, false, self.reason.clone()));
+        restart.previous = Some(previous.to_yaml());
+        let restarts = async || match member.call(routes::CONFIRM_POLICY, &restart).await {
+            Ok(_) => Ok(None),
             Err(error) => Ok(Some(format!("{name} to restart the timelock: {}", in_words(&error)))),
         };
         self.progress.wait(self.timeout.min(STARTS_WITHIN), restarts).await?;
@@ -260,12 +257,13 @@ impl Recovery<'_> {
     /// The member has everything that the backup forbids, and its halt waits for what was forbidden later.
     async fn confirm_records(&self, member: &PodExec) -> Result<()> {
         let confirms = async || {
-            if !member.status("quarantine").await?.needs_confirmation() {
+            if !member.group().await?.needs_confirmation() {
                 return Ok(None);
             }
             // It may have found its rollback only after `brief`.
             self.hold(member).await?;
-            let error = member.run(&["quarantine", "confirm", "--reason", &self.reason]).await.err();
+            let error =
+                member.call(routes::CONFIRM_RECORDS, &AdminRequest::new(self.reason.clone())).await.err();
             Ok(error.map(|error| format!("{} to confirm its database: {}", member.member, in_words(&error))))
         };
         self.progress.wait(self.timeout.min(STARTS_WITHIN), confirms).await
@@ -275,7 +273,7 @@ impl Recovery<'_> {
     pub async fn lift_halts(&self, members: &[PodExec], yes: bool) -> Result<()> {
         let (name, mut held) = (self.plan.group.name_any(), Vec::new());
         for member in members {
-            let view = member.status("halt").await?;
+            let view = member.group().await?;
             match &view.halt {
                 Some(_) if Hold::AwaitsRepeatedCancels.is_only_halt_of(&view) => held.push(member),
                 Some(halt) => self.progress.warn(format!("{} stays halted: {}", member.member, halt.text)),
@@ -319,7 +317,7 @@ impl Recovery<'_> {
         }
         for member in members {
             let awaited = async || {
-                let policy = member.status("policy").await?.signed_policy;
+                let policy = member.group().await?.state.signed_policy;
                 Ok((!newest.is_met_by(policy.as_ref()))
                     .then(|| format!("{} to get the newer policy", member.member)))
             };
@@ -345,7 +343,7 @@ impl Recovery<'_> {
         let kind = if are_all { ConditionType::Ready } else { ConditionType::Available };
         let frozen = async {
             for member in members.iter().cycle() {
-                let view = member.status("predecessor").await;
+                let view = member.group().await;
                 if view.is_ok_and(|view| view.freeze().is_some()) {
                     break;
                 }

@@ -206,7 +206,10 @@ impl Deliveries {
                     ". The message is not dismissed, because it can still be paid: first run igra cancel --key \
                      {id} --reason TEXT"
                 );
-                (waits, if why.ends_with(&cure) { why } else { why + &cure })
+                (
+                    waits,
+                    if state.messages.get(&id).is_some_and(|it| it.why == why) { why } else { why + &cure },
+                )
             }
             (DeliveryOutcome::Waits(waits, why), false) => (waits, why),
         };

@@ -210,7 +210,6 @@ impl StateFile {
     }
 }
 
-/// Prints the state file for `igra relay --list`.
 pub fn print(path: &Path, output: Output) -> Result<()> {
     let state = read(path)?
         .with_context(|| format!("{} does not exist: has the relayer run yet?", path.display()))?;

@@ -6,8 +6,8 @@ mod tests;
 use std::{fs::File, io::Read, path::Path};
 
 use anyhow::{Result, ensure};
-use igra_events::list::{self, Choice, ListError, MAX_BYTES, Reading};
 use igra_group::Network;
+use igra_lists::{self as list, Choice, ListError, MAX_BYTES, Reading};
 
 use super::{Options, workbook};
 

@@ -6,11 +6,9 @@ use anyhow::{Context, Result, bail, ensure};
 use igra_api::{EventAnswer, RequestStop};
 use igra_config::text::visible;
 use igra_core::SessionState;
-use igra_events::{
-    Request,
-    list::{Line, List, Reading},
-};
+use igra_events::Request;
 use igra_group::{Network, Sompi};
+use igra_lists::{Line, List, Reading};
 use igra_tx::EventKey;
 
 use super::{Options, file};

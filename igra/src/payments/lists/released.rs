@@ -2,8 +2,8 @@
 
 use std::{fs, path::Path};
 
-use igra_events::list;
 use igra_group::Network;
+use igra_lists as list;
 
 use super::{
     Options, file,

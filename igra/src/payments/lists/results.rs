@@ -9,11 +9,9 @@ use std::{
 use anyhow::{Context, Result, ensure};
 use igra_config::text::{REPLACEMENT, decode};
 use igra_core::SessionState;
-use igra_events::{
-    Request,
-    list::{Amount, table},
-};
+use igra_events::Request;
 use igra_group::{GroupId, Sompi};
+use igra_lists::{Amount, table};
 
 use super::lines::{ListPayment, Recorded};
 use crate::{

@@ -13,7 +13,7 @@ use std::io::Cursor;
 
 use anyhow::{Context, Result, bail, ensure};
 use calamine::{Reader, SheetType, SheetVisible, Xlsx};
-use igra_events::list::{Choice, MAX_BYTES};
+use igra_lists::{Choice, MAX_BYTES};
 
 use self::sheet::Sheet;
 

@@ -15,7 +15,6 @@ use strum::{IntoStaticStr, VariantArray};
 pub enum Kind {
     /// The PVC of a member, which holds its database.
     PersistentVolumeClaim,
-    /// The account under which a member's pod runs.
     ServiceAccount,
     /// The settings from which a member starts, or those that it follows while it runs.
     ConfigMap,
@@ -25,7 +24,6 @@ pub enum Kind {
     NetworkPolicy,
     /// The number of the group's pods that must stay ready while machines are drained.
     PodDisruptionBudget,
-    /// The controller of one member's pod.
     StatefulSet,
 }
 
@@ -33,7 +31,6 @@ impl Kind {
     /// Every kind, in the order in which objects are written.
     pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.first_chunk().unwrap();
 
-    /// The name that Kubernetes uses in an object's `kind`.
     pub fn as_str(self) -> &'static str {
         self.into()
     }
@@ -51,7 +48,6 @@ impl Kind {
         }
     }
 
-    /// A client for the objects of this kind in one namespace.
     pub fn api(self, client: &Client, namespace: &str) -> Api<DynamicObject> {
         Api::namespaced_with(client.clone(), namespace, &self.api_resource())
     }

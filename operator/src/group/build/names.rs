@@ -23,7 +23,6 @@ pub const KASPA_PORTS: &str = "igra.dev/kaspa-ports";
 pub(crate) const VAULT_PORT: &str = "igra.dev/vault-port";
 /// Annotation of a claim that somebody else made. It hands the claim to the group with this name.
 pub const ADOPT: &str = "igra.dev/adopt";
-/// The name of the container that runs the signer in a member's pod.
 pub const SIGNER_CONTAINER: &str = "signer";
 pub(crate) const COMPANION_CONTAINER: &str = "companion";
 /// The port for health and metrics.
@@ -72,14 +71,12 @@ pub(super) fn pod_host(group: &str, member: &str) -> String {
     format!("{}-0.{}", set_name(group, member), gossip_service_name(group))
 }
 
-/// Labels of objects that belong to the whole group.
 pub fn group_labels(group: &str) -> BTreeMap<String, String> {
     let mut labels = pod_selector(group);
     labels.insert(MANAGED_BY_LABEL.to_owned(), MANAGED_BY.to_owned());
     labels
 }
 
-/// Labels of objects that belong to one member.
 pub fn member_labels(group: &str, member: &str) -> BTreeMap<String, String> {
     let mut labels = group_labels(group);
     labels.insert(MEMBER_LABEL.to_owned(), member.to_owned());

@@ -1,13 +1,14 @@
 //! Decides the condition of a companion from its pod. These are pure functions.
 
 use igra_crds::{ConditionStatus, Reason};
+use igra_status::Finding;
 use k8s_openapi::{api::core::v1::Pod, jiff::Timestamp};
 use kube::{ResourceExt, api::DynamicObject};
 
 use super::description::TOKEN_FILE;
 use crate::group::{
     health::Health,
-    members::{MESSAGE_MAX, age_seconds, is_outdated, no_pod, not_ready::why_not_ready},
+    members::{MESSAGE_MAX, age_seconds, in_words, is_outdated, not_ready::why_not_ready},
     pod::{is_ready, is_running, main_container},
     status::facts::ConditionValue,
 };
@@ -26,9 +27,18 @@ pub(super) struct CompanionObjects {
 /// A companion is ready only while it does its work, so its pod's readiness decides. Its health gives the cause.
 pub(super) fn verdict(seen: &CompanionObjects, secret: &str, now: Timestamp) -> ConditionValue {
     let (Some(set), Some(pod)) = (&seen.set, &seen.pod) else {
-        return (ConditionStatus::False, Reason::Starting, no_pod(seen.set.as_ref()));
+        // The events of the StatefulSet say why it creates no pod, for example because of a quota.
+        let why = seen.set.as_ref().map(|set| {
+            let (name, namespace) = (set.name_any(), set.namespace().unwrap_or_default());
+            format!("; to see why: kubectl describe statefulset {name} -n {namespace}")
+        });
+        return (
+            ConditionStatus::False,
+            Reason::Starting,
+            format!("{}{}", Finding::NoPod, why.unwrap_or_default()),
+        );
     };
-    let said = seen.health.as_ref().and_then(Health::words);
+    let said = seen.health.as_ref().and_then(|health| in_words(&health.findings));
     let (reason, words) = if is_stranded(pod, now) {
         (Reason::Failing, "does not stop: if its Kubernetes node is lost, delete the Node object".to_owned())
     } else if is_outdated(pod, set) || pod.metadata.deletion_timestamp.is_some() {
@@ -39,7 +49,7 @@ pub(super) fn verdict(seen: &CompanionObjects, secret: &str, now: Timestamp) -> 
         let fails = seen.health.as_ref().map_or_else(|| cannot_start(pod, now), Health::fails);
         let reason = if fails { Reason::Failing } else { Reason::Starting };
         let secret = format!("{secret} (it needs the key {TOKEN_FILE})");
-        (reason, said.unwrap_or_else(|| why_not_ready(pod, &[Some(secret.as_str())], now)))
+        (reason, said.unwrap_or_else(|| why_not_ready(pod, &[Some(secret.as_str())], now).to_string()))
     };
     let message = format!("pod {}: {words}", pod.name_any()).chars().take(MESSAGE_MAX).collect();
     ((reason == Reason::Working).into(), reason, message)

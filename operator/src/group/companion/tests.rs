@@ -216,11 +216,18 @@ fn a_companion_may_connect_to_the_ports_of_its_settings() {
 fn the_condition_is_true_only_for_a_current_pod_that_works() {
     let runs = json!({"running": {}});
     let no_secret = json!({"waiting": {"reason": "CreateContainerConfigError", "message": "no Secret"}});
+    let backup = |fails, message: &str| {
+        Health::with(igra_status::Finding::Uncoded {
+            check: Some("backup".into()),
+            fails,
+            message: message.into(),
+        })
+    };
     for (hash, ready, state, health, reason, words) in [
         ("new", "True", &runs, None, Reason::Working, "ready"),
         ("old", "True", &runs, None, Reason::Starting, "replaced"),
-        ("new", "False", &runs, Some(Health::warning("backup", "first run")), Reason::Starting, "first run"),
-        ("new", "False", &runs, Some(Health::failure("backup", "no bucket")), Reason::Failing, "no bucket"),
+        ("new", "False", &runs, Some(backup(false, "first run")), Reason::Starting, "first run"),
+        ("new", "False", &runs, Some(backup(true, "no bucket")), Reason::Failing, "no bucket"),
         ("new", "False", &no_secret, None, Reason::Failing, "no Secret"),
     ] {
         let set =

@@ -188,7 +188,7 @@ async fn keep_asking(
     loop {
         // The box keeps the task small while it sleeps.
         let answer = Box::pin(ask(address, &permits)).await;
-        let is_well = answer.as_ref().is_some_and(|health| health.words().is_none());
+        let is_well = answer.as_ref().is_some_and(|health| health.findings.is_empty());
         if locked(&shared.heard).update(answer, Instant::now()) {
             groups.queue(group.clone());
         }

@@ -1,5 +1,6 @@
 //! Says why a pod is not ready, from the status that Kubernetes has of it.
 
+use igra_status::Finding;
 use k8s_openapi::{
     api::core::v1::{ContainerState, ContainerStatus, Pod},
     jiff::Timestamp,
@@ -14,20 +15,22 @@ pub(super) fn is_creating(pod: &Pod) -> bool {
         .is_some_and(|(reason, _)| reason == "ContainerCreating")
 }
 
-pub(crate) fn why_not_ready(pod: &Pod, secrets: &[Option<&str>], now: Timestamp) -> String {
-    if pod.metadata.deletion_timestamp.is_some() {
-        return "its pod is being deleted".to_owned();
-    }
-    let Some(signer) = main_container(pod) else {
-        return not_scheduled(pod);
+pub(crate) fn why_not_ready(pod: &Pod, secrets: &[Option<&str>], now: Timestamp) -> Finding {
+    let cause = match main_container(pod).map(|signer| (waiting(signer.state.as_ref()), ended(signer))) {
+        _ if pod.metadata.deletion_timestamp.is_some() => "its pod is being deleted".to_owned(),
+        None => not_scheduled(pod),
+        Some((Some(("ContainerCreating", _)), _)) if waits_for_volumes(pod, now) => {
+            return Finding::WaitsForVolumes {
+                secrets: secrets.iter().flatten().map(ToString::to_string).collect(),
+            };
+        }
+        Some((Some(("ContainerCreating", _)), _)) => "its container is being created".to_owned(),
+        Some((_, Some(ended))) => ended,
+        Some((Some((reason, "")), None)) => reason.to_owned(),
+        Some((Some((reason, message)), None)) => format!("{reason}: {message}"),
+        Some((None, None)) => "running, not ready yet: it has reported no failing check".to_owned(),
     };
-    match (waiting(signer.state.as_ref()), ended(signer)) {
-        (Some(("ContainerCreating", _)), _) => creating(pod, secrets, now),
-        (Some((_, _)) | None, Some(ended)) => ended,
-        (Some((reason, "")), None) => reason.to_owned(),
-        (Some((reason, message)), None) => format!("{reason}: {message}"),
-        (None, None) => "running, not ready yet: it has reported no failing check".to_owned(),
-    }
+    Finding::PodNotReady { cause }
 }
 
 fn not_scheduled(pod: &Pod) -> String {
@@ -42,17 +45,11 @@ fn not_scheduled(pod: &Pod) -> String {
     }
 }
 
-fn creating(pod: &Pod, secrets: &[Option<&str>], now: Timestamp) -> String {
+/// A pod that only waits for its image is ready to start containers.
+fn waits_for_volumes(pod: &Pod, now: Timestamp) -> bool {
     let started = pod.status.as_ref().and_then(|status| status.start_time.as_ref());
-    let seconds = started.map_or(0, |started| now.as_second() - started.0.as_second());
-    if seconds < PATIENCE_SECONDS {
-        return "its container is being created".to_owned();
-    }
-    let names: Vec<String> = secrets.iter().flatten().map(|name| format!("Secret {name}")).collect();
-    if names.is_empty() {
-        return "waiting for its volumes to be mounted: see the pod's Events".to_owned();
-    }
-    format!("waiting for {} or its PVC to be mounted: see the pod's Events", names.join(", "))
+    started.is_some_and(|started| now.as_second() - started.0.as_second() >= PATIENCE_SECONDS)
+        && condition(pod, "PodReadyToStartContainers").is_none_or(|it| it.status != "True")
 }
 
 fn waiting(state: Option<&ContainerState>) -> Option<(&str, &str)> {

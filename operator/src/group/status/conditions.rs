@@ -1,7 +1,7 @@
 //! Decides the conditions of a group. Those about its policy are in `policy.rs`.
 
-use igra_config::health::{FROZEN, HISTORY, PREDECESSOR};
 use igra_crds::{ConditionStatus, ConditionType, RECONCILE, Reason};
+use igra_status::{Finding, State, check::FROZEN};
 
 use super::{
     facts::{ConditionValue, Facts, Sync},
@@ -9,7 +9,6 @@ use super::{
     words::{described, names, words},
 };
 use crate::group::{
-    health::Health,
     members::{Line, Suspension},
     rollout::Step,
     storage::Volume,
@@ -85,7 +84,7 @@ fn synced(facts: &Facts<'_>) -> ConditionValue {
 }
 
 fn available(facts: &Facts<'_>) -> ConditionValue {
-    let Some(group) = &facts.group else {
+    let (Some(group), Some(verdict)) = (&facts.group, facts.verdict()) else {
         return (ConditionStatus::False, Reason::NothingDeployed, "the group's spec is invalid".to_owned());
     };
     let quorum = usize::from(group.quorum().get());
@@ -96,40 +95,29 @@ fn available(facts: &Facts<'_>) -> ConditionValue {
     if remote > 0 && facts.remote_able.is_some() {
         counted += &format!("; {elsewhere} of {remote} members in other clusters can approve");
     }
-    let ready_with =
-        |check| facts.lines.iter().filter(|line| line.status.ready && line.has_trouble(check)).count();
-    let (waiting, holding) = (ready_with(PREDECESSOR), ready_with(HISTORY));
-    // While local members wait for a predecessor, those elsewhere probably do too.
-    let able = if waiting == 0 { ready + elsewhere } else { ready - waiting };
-    // A freeze reaches all members, so one report stands for those elsewhere too.
-    if let Some(members) = described(facts.lines.iter().filter(|line| line.has_trouble(FROZEN)).take(1)) {
-        (ConditionStatus::False, Reason::Frozen, members)
-    } else if able.saturating_sub(holding) >= quorum {
-        (ConditionStatus::True, Reason::QuorumReady, counted)
-    } else if able >= quorum {
-        let why = format!(
-            "{counted}; {holding} of the ready members lack part of the payment history, so they hold every \
-             request in case it was already paid. Declare the prefix of new request ids at each member: \
-             igra-signer unpaid 'PREFIX*' --reason TEXT"
-        );
-        (ConditionStatus::False, Reason::LacksHistory, why)
-    } else if waiting > 0 && ready + remote >= quorum {
-        (
-            ConditionStatus::False,
-            Reason::AwaitsPredecessor,
+    let frozen = described(facts.lines.iter().filter(|line| line.has_trouble(FROZEN)));
+    let (reason, message) = match (verdict.state, frozen) {
+        (state, Some(members)) if state.can_pay() != Some(true) => (Reason::Frozen, members),
+        (State::LacksHistory, _) => (
+            Reason::LacksHistory,
             format!(
-                "{counted}; {waiting} of the ready members are still waiting for the predecessor's funds"
+                "{counted}; members lack part of the payment history, so they hold every request in case it was \
+                 already paid. Declare the prefix of new request ids at each member: igra-signer unpaid 'PREFIX*' \
+                 --reason TEXT"
             ),
-        )
-    } else if facts.remote_able.is_none() && ready + remote >= quorum {
-        (
-            ConditionStatus::Unknown,
+        ),
+        (State::AwaitsPredecessor, _) => (
+            Reason::AwaitsPredecessor,
+            format!("{counted}; members are still waiting for the predecessor's funds"),
+        ),
+        (State::Unseen, _) => (
             Reason::RemoteMembersUnseen,
             format!("{counted}; the state of the {remote} members in other clusters is not known"),
-        )
-    } else {
-        (ConditionStatus::False, Reason::BelowQuorum, counted)
-    }
+        ),
+        (state, _) if state.can_pay() == Some(true) => (Reason::QuorumReady, counted),
+        (_, _) => (Reason::BelowQuorum, counted),
+    };
+    (verdict.state.can_pay().map_or(ConditionStatus::Unknown, Into::into), reason, message)
 }
 
 /// People wait for this condition after a change, so it is true only when the change is in force.
@@ -160,13 +148,15 @@ fn ready(facts: &Facts<'_>) -> ConditionValue {
     if facts.rollout != Some(Step::Done) {
         return not(progressing(facts));
     }
-    let refusing = facts.lines.iter().filter(|line| line.health.as_ref().is_some_and(Health::refuses_tokens));
+    // Such a signer still accepts tokens that its file may not have any more.
+    let refuses_tokens = |finding: &Finding| matches!(finding, Finding::TokensRefused { .. });
+    let refusing = facts.lines.iter().filter(|line| line.findings.iter().any(refuses_tokens));
     if let Some(members) = described(refusing) {
         return (ConditionStatus::False, Reason::TokensRefused, members);
     }
     match (policy::programmed(facts), available(facts)) {
         (bad @ (ConditionStatus::False, _, _), _)
-        | (_, bad @ (_, Reason::BelowQuorum | Reason::LacksHistory | Reason::Frozen, _)) => bad,
+        | (_, bad @ (_, Reason::BelowQuorum | Reason::LacksHistory | Reason::Frozen, _)) => not(bad),
         (_, _) => (
             ConditionStatus::True,
             Reason::AllMembersReady,

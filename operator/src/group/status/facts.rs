@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use igra_config::PolicyFile;
 use igra_crds::{ConditionStatus, GroupPolicy, Reason, SignerGroupSpec, SignerGroupStatus};
 use igra_group::Group;
+use igra_status::{Evidence, Member, Verdict};
 use k8s_openapi::jiff::Timestamp;
 
 use crate::group::{members::Line, rollout::Step, storage::Volume, validate::Problem};
@@ -73,6 +74,30 @@ impl Facts<'_> {
             line.status.policy_hash.as_ref().zip(newest).is_some_and(|(own, newest)| own != newest)
         };
         self.lines.iter().filter(differs)
+    }
+
+    /// `None` if the spec is invalid.
+    pub(crate) fn verdict(&self) -> Option<Verdict> {
+        let local = self.lines.iter().map(|line| Member {
+            name: line.status.name.clone(),
+            is_local: true,
+            is_hearsay: false,
+            is_up: Some(line.status.ready),
+            findings: line.findings.clone(),
+        });
+        // The signers report only how many members in other clusters can approve.
+        let remote = (0..self.spec.members.len() - self.lines.len()).map(|index| Member {
+            name: String::new(),
+            is_local: false,
+            is_hearsay: true,
+            is_up: self.remote_able.map(|able| index < able),
+            findings: Vec::new(),
+        });
+        let (threshold, quorum) = (self.spec.threshold, self.group.as_ref()?.quorum().get().into());
+        Some(
+            Evidence { threshold, quorum, members: local.chain(remote).collect(), findings: Vec::new() }
+                .verdict(),
+        )
     }
 
     pub(crate) fn ready_count(&self) -> usize {

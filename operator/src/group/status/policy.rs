@@ -2,10 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use igra_config::health::{OWNERS, POLICY};
 use igra_crds::{
     ConditionStatus, ConditionType, GroupPolicy, GroupPolicyStatus, Reason, SignerGroup, SignerGroupStatus,
 };
+use igra_status::check::POLICY;
 use k8s_openapi::jiff::Timestamp;
 use kube::ResourceExt;
 
@@ -97,14 +97,6 @@ pub(super) fn programmed(facts: &Facts<'_>) -> ConditionValue {
             let mut message = format!("all running local members enforce policy {revision}");
             if validate::is_unlimited(&policy.spec) {
                 message = format!("{message}. Warning: {UNLIMITED}");
-            }
-            // The check of a ready member can only warn, which it does while a timelock runs.
-            let delayed = facts.lines.iter().filter(|line| line.status.ready && line.has_trouble(OWNERS));
-            if let Some(members) = names(delayed) {
-                message = format!(
-                    "{message}; until the timelock ends, payments that the previous policy does not allow \
-                     are held by {members}"
-                );
             }
             (ConditionStatus::True, Reason::PolicyInForce, message)
         }

@@ -2,8 +2,8 @@
 
 use std::{collections::BTreeMap, sync::LazyLock};
 
-use igra_config::health::TOKENS_REFUSED;
 use igra_crds::{GroupPolicy, SignerGroup};
+use igra_status::Finding;
 use kube::runtime::events::EventType;
 use serde_json::json;
 
@@ -22,15 +22,20 @@ const EARLIER: &str = "2026-01-01T00:00:00Z";
 const LATER: &str = "2026-01-01T00:05:00.5Z";
 
 fn line(name: &str, ready: bool) -> Line {
-    let message = (!ready).then(|| "no pod yet".to_owned());
+    let message = (!ready).then(|| Finding::NoPod.to_string());
     let status = MemberStatus { name: name.to_owned(), ready, message, ..MemberStatus::default() };
     Line {
         status,
+        findings: Vec::from_iter((!ready).then_some(Finding::NoPod)),
         suspension: Suspension::NotAsked,
         look_again: None,
         health: None,
         pod: PodFacts::default(),
     }
+}
+
+fn having(finding: Finding, name: &str) -> Line {
+    Line { health: Some(Health::with(finding.clone())), findings: vec![finding], ..line(name, true) }
 }
 
 fn said(
@@ -90,8 +95,7 @@ fn a_group_is_available_if_a_quorum_is_ready() {
 
 #[test]
 fn a_frozen_group_is_not_ready_although_its_members_are() {
-    let frozen = Some(crate::group::health::Health::warning("frozen", "anna has frozen the group"));
-    let lines = [Line { health: frozen, ..line("alpha", true) }, line("beta", true), line("gamma", true)];
+    let lines = [having(Finding::Frozen, "alpha"), line("beta", true), line("gamma", true)];
     let status = status(&facts(&samples::group(|_| {}), &lines));
     assert_eq!([of(&status, "Available").1, of(&status, "Ready").1], ["Frozen"; 2]);
 }
@@ -119,7 +123,7 @@ fn a_members_line_says_how_far_new_settings_have_come() {
 #[test]
 fn a_member_that_is_not_ready_is_named() {
     let status = said(&samples::group(|_| {}), &[true, false, true], &[], None, EARLIER);
-    assert_eq!(of(&status, "Ready"), ("False", "MembersNotReady", "beta: no pod yet"));
+    assert_eq!(of(&status, "Ready"), ("False", "MembersNotReady", &*format!("beta: {}", Finding::NoPod)));
 }
 
 #[test]
@@ -302,10 +306,7 @@ fn a_group_that_starts_causes_no_warning_and_one_that_loses_members_does() {
 
 #[test]
 fn a_group_that_still_accepts_withdrawn_tokens_is_not_ready() {
-    let lines = [
-        line("alpha", true),
-        Line { health: Some(Health::warning("tokens", TOKENS_REFUSED)), ..line("beta", true) },
-    ];
+    let lines = [line("alpha", true), having(Finding::TokensRefused { cause: String::new() }, "beta")];
     assert_eq!(of(&status(&facts(&samples::group(|_| {}), &lines)), "Ready").1, "TokensRefused");
 }
 

@@ -13,7 +13,6 @@ use crate::group::{
     quantity,
 };
 
-/// A checked member.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ValidMember {
     /// Lower-case letters and digits. The names of the member's objects contain it.
@@ -26,7 +25,6 @@ pub struct ValidMember {
     pub place: Place,
 }
 
-/// The place where a member runs.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Place {
     /// In this cluster.

@@ -9,6 +9,7 @@ use super::{
 use crate::{BatchRule, HexBytes, Problem};
 
 /// The messages of one contract on another chain, and the validators that must sign them.
+#[serde_with::skip_serializing_none]
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct HyperlaneSource {
@@ -22,7 +23,6 @@ pub struct HyperlaneSource {
     pub destination: u32,
     /// The value that each message must have in its recipient field. Required with the decoders `warp` and `igra-exit`.
     /// Not allowed with `igra-v1`, which uses that field for the address to pay.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub recipient: Option<HexBytes<32>>,
     /// Messages with a lower nonce are rejected. The proofs of old messages stay valid, so this must be higher than the
     /// nonce of every message that anyone else has paid. Use 0 for a new bridge.
@@ -34,10 +34,8 @@ pub struct HyperlaneSource {
     /// The format of the message body: `warp`, `igra-v1` or `igra-exit`. See docs/reference/sources.md#hyperlane.
     pub decoder: Decoder,
     /// The number of decimals in the messages' amounts, at most 24. Required with `warp`, and not allowed otherwise.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub decimals: Option<u8>,
     /// Settings for exits from the Igra L2. Required with `igra-exit`, and not allowed otherwise.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exit: Option<ExitRule>,
 }
 

@@ -26,13 +26,11 @@ pub struct Owners {
 }
 
 impl Owners {
-    /// Checks the values.
     pub fn new(threshold: u8, keys: Vec<Approver>) -> Result<Self, Problem> {
         let owners = Self { threshold, delay: None, keys };
         owners.check().map(|()| owners)
     }
 
-    /// Reads and checks the file.
     pub fn load(file: &Path) -> Result<Self, ConfigError> {
         let owners: Self = load::yaml(file, &load::bytes(file)?)?;
         owners.check().map_err(|problem| Problem { file: file.to_owned(), ..problem })?;

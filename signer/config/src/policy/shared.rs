@@ -26,7 +26,6 @@ pub struct SharedSettings {
 }
 
 impl SharedSettings {
-    /// The settings of this group.
     pub fn of(group: &Group) -> Self {
         Self {
             network: group.network(),

@@ -69,7 +69,6 @@ impl SignedPolicy {
         Self { form: Form { text, owners, signatures: Vec::new() }, binding }
     }
 
-    /// Reads the file. See [`Self::parse`].
     pub fn load(file: &Path) -> Result<Self, ConfigError> {
         Self::parse(file, &load::bytes(file)?)
     }
@@ -84,7 +83,6 @@ impl SignedPolicy {
         Ok(signed)
     }
 
-    /// The file's text.
     pub fn to_yaml(&self) -> String {
         serde_yaml::to_string(&self.form).expect(WRITABLE)
     }
@@ -104,7 +102,6 @@ impl SignedPolicy {
         &self.form.owners
     }
 
-    /// The names of the owners that have signed.
     pub fn signed_by(&self) -> Vec<String> {
         self.form.signatures.iter().map(|signature| signature.owner.clone()).collect()
     }

@@ -34,7 +34,6 @@ pub struct Handover<'a> {
     pub gapless: bool,
 }
 
-/// Why the new group waits.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Waits {
     /// The predecessor may still pay.

@@ -24,7 +24,6 @@ pub struct Earlier<'a> {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("no input shared with prior proposal {with}")]
 pub struct AnchorConflict {
-    /// The earlier proposal.
     pub with: ProposalId,
 }
 

@@ -119,7 +119,6 @@ pub struct Hello {
     pub promise: u64,
     /// The highest promise number that the sender has seen from each member, in script order.
     pub seen: Vec<u64>,
-    /// The sender's view.
     pub view: u64,
     /// The digest of the sender's configuration. Approvals form a quorum only if their digests are equal.
     pub config: ConfigDigest,
@@ -183,7 +182,6 @@ pub struct Approve {
     pub config: ConfigDigest,
     /// The sender's sequence number for this approval. Peers detect a member that uses a number twice.
     pub promise: u64,
-    /// The view in which the proposal was approved.
     pub view: u64,
     /// One signature for each input. None if quorum > threshold: a member then signs only after a quorum has approved.
     pub signatures: Option<Vec<Signature>>,
@@ -240,7 +238,6 @@ pub struct Ended {
     pub kind: Option<ProposalKind>,
     /// The DAA score of the block that accepted the transaction.
     pub daa_score: u64,
-    /// The UTXOs that the transaction spends.
     pub spends: Vec<Outpoint>,
 }
 
@@ -268,7 +265,6 @@ pub struct Digest {
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Entry {
     pub event: EventKey,
-    /// The proposals that the sender knows for the request.
     pub proposals: Vec<KnownProposal>,
 }
 
@@ -294,7 +290,6 @@ pub struct Body {
 /// The sender's health, for status displays. No decision depends on it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Health {
-    /// Whether the sender's Kaspa node is synced.
     pub node_synced: bool,
     /// The DAA score of that node's virtual block.
     pub virtual_daa: u64,

@@ -20,13 +20,11 @@ const SEAL_TAG: &[u8] = b"igra.dev 2026 sealed message v1";
 pub(super) const HEADER_BYTES: usize = 1 + 1 + 32 + 1 + 8 + 8 + 1 + 4;
 pub(super) const SIGNATURE_BYTES: usize = 64;
 
-/// The sender, the group, and the number of the message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct Header {
     /// The same keys may have a group on more than one network.
     pub network: Network,
     pub group: GroupId,
-    /// The member that signs the message.
     pub member: MemberIndex,
     /// How often the member has started on its database.
     pub epoch: u64,
@@ -59,10 +57,8 @@ pub enum OpenError {
     /// The envelope's version is unknown. A later release may have sent the message.
     #[error("version {0} is not supported")]
     Version(u8),
-    /// The message is for another network or group.
     #[error("another network or group")]
     OtherGroup,
-    /// The sender's index is outside the group.
     #[error("the group has no member {0}")]
     UnknownMember(u8),
     /// The message was forged or altered.

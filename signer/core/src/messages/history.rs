@@ -15,7 +15,6 @@ pub const MAX_HISTORY_EVENTS: usize = 500;
 pub struct AskHistory {
     /// The beginning of the interval, as a DAA score. Both ends are included.
     pub from: u64,
-    /// The end of the interval.
     pub to: u64,
     /// The event key after which the page begins. None for the first page.
     pub after: Option<EventKey>,
@@ -25,7 +24,6 @@ pub struct AskHistory {
 /// interval.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct History {
-    /// The query to which this page responds.
     pub asked: AskHistory,
     /// The last event key that the page covers. None if it is the last page.
     pub upto: Option<EventKey>,
@@ -71,7 +69,6 @@ pub struct MarkedHistory {
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct PastPayment {
     pub event: EventKey,
-    /// The amount that the recipient got.
     pub amount: Sompi,
     pub recipient: Script,
     /// The request's source. Empty if the sender does not know it.

@@ -12,7 +12,6 @@ pub enum MessageKind {
     Hello,
     /// The sender has reached another view.
     Status,
-    /// A payment request with its evidence.
     Announce,
     /// A proposal that pays or voids requests, or only moves the group's own funds.
     Propose,
@@ -22,7 +21,6 @@ pub enum MessageKind {
     Refuse,
     /// The approvals that allow members to sign.
     Certificate,
-    /// One member's partial signature.
     Partial,
     /// A final transaction has paid or voided a request, or spent the UTXOs of its proposals.
     Final,
@@ -44,7 +42,6 @@ pub enum MessageKind {
     Ability,
     /// An expired or cancelled request that the sender wants to void.
     Lapsed,
-    /// Former names of the policy's sources.
     FormerSources,
     /// A closed request that a client has sent again.
     Reopen,

@@ -40,24 +40,20 @@ pub struct AuditEntry<'a> {
 pub enum AuditFact<'a> {
     /// These rules are in force from now on.
     Policy {
-        /// The network on which the group has its UTXOs.
         network: Network,
         /// The whole policy, so that a reader can check later verdicts.
         rules: Cow<'a, Policy>,
     },
     /// This signer recorded a payment request (event). Later entries name it by its event key.
     Taken {
-        /// The event with its evidence.
         event: Cow<'a, VerifiedEvent>,
         /// The member that it came from. None if a client sent it to this signer's API.
         from: Option<MemberIndex>,
-        /// The policy's verdict on the payment at that time.
         verdict: Option<Verdict>,
     },
     /// This signer's API refused an event. The evidence is kept nowhere else. Beyond a daily limit for each source,
     /// refusals are only counted.
     Refused {
-        /// The event with its evidence.
         event: Cow<'a, VerifiedEvent>,
         denial: Cow<'a, Denial>,
     },
@@ -74,7 +70,9 @@ pub enum AuditFact<'a> {
         signed: bool,
     },
     /// This signer signed a proposal that it had approved before.
-    Signed { proposal: ProposalId },
+    Signed {
+        proposal: ProposalId,
+    },
     /// Enough members have signed: the transaction is complete.
     Assembled {
         /// The events that the transaction pays or voids.
@@ -110,11 +108,8 @@ pub enum AuditFact<'a> {
         event: EventKey,
         denial: Cow<'a, Denial>,
     },
-    /// Somebody paid the group.
     Deposited {
-        /// The transaction that brought the UTXOs.
         transaction: TransactionId,
-        /// The sum of the UTXOs.
         amount: Sompi,
     },
     /// An administrator asked that the event is never paid.
@@ -164,7 +159,6 @@ pub enum AuditFact<'a> {
         source: SourceName,
         /// The beginning of the day, in UTC.
         day: UnixSeconds,
-        /// The number of refused events that have no entry.
         count: u64,
     },
     /// This signer accepted a policy that its owners signed.
@@ -181,9 +175,7 @@ pub enum AuditFact<'a> {
     Ruled {
         /// The person's name in the policy.
         by: Cow<'a, str>,
-        /// The hash of the signed statement.
         hash: Digest,
-        /// The approval, veto or freeze, with its signature.
         ruling: Cow<'a, Ruling>,
     },
 }
@@ -215,7 +207,6 @@ pub(crate) struct PeerLog {
 pub(crate) struct Refusals {
     /// Days since 1970.
     pub day: u64,
-    /// How many events of each source were refused.
     pub counts: BTreeMap<SourceName, u64>,
 }
 
@@ -236,7 +227,6 @@ impl AuditFact<'_> {
         self.into()
     }
 
-    /// The events that the entry names.
     pub fn events(&self) -> &[EventKey] {
         match self {
             Self::Taken { event, .. } | Self::Refused { event, .. } => {

@@ -63,12 +63,10 @@ pub(crate) struct Closed {
     pub event: Option<VerifiedEvent>,
 }
 
-/// An event that was refused when a client sent it, and why.
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub struct RefusedEvent {
     pub event: EventKey,
     pub denial: Denial,
-    /// When the event arrived.
     pub utc: UnixSeconds,
 }
 

@@ -36,7 +36,6 @@ pub struct Records {
     pub(crate) signed_policy: Option<SignedPolicyRecord>,
     /// A hash of the member's stamp, if this member has created the database, or has had its policy confirmed in it.
     pub(crate) own_database: Option<igra_group::Digest>,
-    /// The database has no row at all.
     pub(crate) is_empty: bool,
     pub(crate) baseline: Option<PreviousPolicy>,
     pub(crate) rulings: Vec<Ruling>,
@@ -84,7 +83,6 @@ pub struct Records {
     pub(crate) audit: AuditLog,
     pub(crate) refusals: Refusals,
     pub(crate) peer_logs: BTreeMap<MemberIndex, PeerLog>,
-    /// The last promise number that was used.
     pub(crate) last_promise: u64,
     /// The rows that bring an earlier release's database up to date.
     pub(crate) repairs: Vec<Row>,

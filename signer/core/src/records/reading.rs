@@ -195,7 +195,6 @@ impl Records {
     }
 }
 
-/// One row of the database.
 pub(crate) struct Stored<'a> {
     pub family: Family,
     pub key: &'a [u8],

@@ -48,7 +48,6 @@ pub enum Family {
     Audit,
 }
 
-/// One change of the database.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Row {
     pub family: Family,
@@ -68,7 +67,6 @@ pub enum RecordError {
         family: Family,
         /// Its key in hex.
         key: String,
-        /// The version that wrote it.
         version: u8,
     },
     /// The disk failed, or the database was changed from outside.

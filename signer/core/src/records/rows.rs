@@ -75,7 +75,6 @@ rows! {
     has_live() = promise(Meta, LIVE, &1u64);
     not_live(family: Family, key: &[u8]) = deletion(Live, live_key(family, key));
     final_spend(outpoint: &Outpoint, by: &TransactionId) = fact(Spend, spend_key(outpoint), by);
-    /// Deletes an event that has ended or was closed.
     forget_event(key: &EventKey) = deletion(Event, key.as_bytes());
     approval(record: &ApprovalRecord) = promise(Approval, record.promise.to_be_bytes(), record);
     proposal(id: &ProposalId, proposal: &Proposal) = promise(Proposal, id.as_bytes(), proposal);

@@ -7,14 +7,8 @@ pub enum AuditFlaw {
     /// The content of the entry with this number is not what the signer wrote.
     #[error("entry {0} was changed")]
     Changed(u64),
-    /// The log has a gap.
     #[error("{}", missing(*from, *to))]
-    Missing {
-        /// The number of the first missing entry.
-        from: u64,
-        /// The number of the last missing entry.
-        to: u64,
-    },
+    Missing { from: u64, to: u64 },
     /// The database has an entry under the number of another entry.
     #[error("entry {found} stands in the place of entry {place}")]
     Misplaced {
@@ -56,7 +50,6 @@ pub struct AuditCheck {
     flaws: Vec<AuditFlaw>,
 }
 
-/// The entry that was checked last.
 #[derive(Clone, Copy, Debug)]
 struct LastEntry {
     number: u64,

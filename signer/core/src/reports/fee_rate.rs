@@ -10,7 +10,6 @@ use crate::{coordinator::Coordinator, prelude::*};
 
 /// A fee rate of the network that is above the policy's limit. The group pays at the limit, so its transactions may wait.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-#[non_exhaustive]
 pub struct HighFeeRate {
     /// The estimate of this signer's Kaspa node.
     pub network_sompi_per_gram: u64,
@@ -36,7 +35,7 @@ impl<R: Rules> Coordinator<R> {
         let needs_fee =
             matches!(explanation.reason, Reason::NoTransaction | Reason::Submitted | Reason::NotSubmitted);
         if let Some(high) = self.high_fee_rate().filter(|_| awaits_change || needs_fee) {
-            explanation.text = format!("{}; {high}.", explanation.text.trim_end_matches('.'));
+            explanation.text = format!("{} Note that {high}.", explanation.text);
         }
         explanation
     }

@@ -34,7 +34,6 @@ pub struct GroupView {
     pub promise: u64,
     /// The present view, which is one member's turn to propose.
     pub view: u64,
-    /// The member that proposes in this view.
     pub proposer: MemberIndex,
     /// Whether this signer's Kaspa node is synced. If it is not, this signer approves nothing.
     pub node_synced: bool,
@@ -42,7 +41,6 @@ pub struct GroupView {
     pub virtual_daa: u64,
     /// The sum of the group's UTXOs, in sompi.
     pub balance: Sompi,
-    /// How many UTXOs the group has.
     pub coins: usize,
     /// The sum of the UTXOs that can be spent now, in sompi.
     pub spendable: Sompi,
@@ -102,14 +100,12 @@ pub struct MemberView {
     pub promise: u64,
     /// The configuration digest that the member reported. None before its first handshake.
     pub config: Option<ConfigDigest>,
-    /// The policy digest that the member reported.
     pub policy: Option<PolicyDigest>,
     pub software: Option<String>,
     /// When this signer last heard from the member. None if it has not since it started.
     pub last_heard: Option<UnixSeconds>,
     /// The health that the member reports while it is connected.
     pub health: Option<MemberHealth>,
-    /// Whether the member reports that it is in quarantine.
     pub quarantined: bool,
     /// The first reason why the member would not sign a payment now, as far as this signer knows.
     pub trouble: Option<Trouble>,
@@ -268,7 +264,6 @@ impl GroupView {
             .map_or("its successor".to_owned(), |it| format!("its successor {}", it.address))
     }
 
-    /// The guardians' freezes that are in force.
     pub fn freezes(&self) -> impl Iterator<Item = &StopView> {
         self.stops.iter().filter(|stop| stop.ruling.says.event().is_none())
     }

@@ -13,7 +13,6 @@ pub struct FinalCoins {
     pub spent: Vec<Outpoint>,
 }
 
-/// The database's record of an accepted transaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StoredTransaction {
     /// The DAA score of the block that accepted the transaction.
@@ -34,7 +33,6 @@ pub struct StoredTransaction {
 /// The database's record of a request that a final transaction has paid or voided.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StoredEnd {
-    /// The transaction that paid or voided the request.
     pub transaction: TransactionId,
     /// The payment, unless the request is known only from a payment history.
     pub payment: Option<Payment>,

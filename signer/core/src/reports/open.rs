@@ -28,7 +28,6 @@ pub enum OpenState {
     Accepted,
 }
 
-/// The open requests in one state.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct OpenEvents {
     pub count: usize,

@@ -24,13 +24,11 @@ pub struct SessionView {
     pub amount: Option<Sompi>,
     /// The recipient's address, or the script in hex if there is no address for it.
     pub recipient: Option<String>,
-    /// The name that the policy gives the recipient.
     pub recipient_name: Option<String>,
     /// The client's note.
     pub memo: Option<String>,
     /// The hash of the request's content. None if only the chain showed the request.
     pub payload: Option<PayloadHash>,
-    /// When this signer first saw the request.
     pub first_seen: Option<UnixSeconds>,
     /// The latest time for a member's first approval of the request.
     pub deadline: Option<UnixSeconds>,

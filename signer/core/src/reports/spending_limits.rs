@@ -33,7 +33,6 @@ pub struct BudgetView {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum BudgetOf {
     Group,
-    /// The payments that this source asked for.
     Source(SourceName),
     /// The payments to this address, or to this script in hex if it has no address. None stands for all unpaid
     /// destinations.

@@ -33,7 +33,6 @@ pub struct UtxoClassView {
     pub sum: Sompi,
     /// After so many seconds all of them can be spent.
     pub wait_seconds: u64,
-    /// Whether they are mining rewards.
     pub are_rewards: bool,
 }
 

@@ -16,32 +16,18 @@ pub enum Alarm {
         "member {} approved both proposal {first} and proposal {second} as signing record {promise}",
         member.0
     )]
-    Equivocation {
-        member: MemberIndex,
-        /// The promise number of both approvals.
-        promise: u64,
-        /// The proposal that had the number first.
-        first: ProposalId,
-        /// The proposal that had the number later.
-        second: ProposalId,
-    },
+    Equivocation { member: MemberIndex, promise: u64, first: ProposalId, second: ProposalId },
     /// A message signed by this member proves an approval that its database does not have.
     #[error(
         "a message signed by this member contains signing record {promise}, which its database does not have"
     )]
-    OwnPromiseUnknown {
-        /// The promise number of the approval.
-        promise: u64,
-    },
+    OwnPromiseUnknown { promise: u64 },
     /// A message signed by this member has an epoch that this signer did not use, so a second copy of it is running.
     #[error(
         "a message signed by this member is from a start (epoch {epoch}) that was not this signer's, so a \
          second copy of the signer may be running"
     )]
-    OwnEpochUnknown {
-        /// The epoch of the message.
-        epoch: u64,
-    },
+    OwnEpochUnknown { epoch: u64 },
     /// The signing key produced a partial signature that does not verify.
     #[error("this member's partial signature for proposal {proposal} is invalid: {reason}")]
     OwnPartialBad { proposal: ProposalId, reason: String },

@@ -15,7 +15,6 @@ pub struct Step {
     pub effects: Vec<Effect>,
     /// Why the input changed nothing.
     pub ignored: Option<Ignored>,
-    /// Alarms for an administrator.
     pub alarms: Vec<Alarm>,
 }
 
@@ -67,7 +66,6 @@ pub enum Effect {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum To {
-    /// Every other member.
     All,
     Member(MemberIndex),
 }

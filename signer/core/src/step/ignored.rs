@@ -15,7 +15,6 @@ pub enum Ignored {
     Malformed(MessageKind),
     /// A newer version of this program wrote the body.
     NewerVersion(MessageKind),
-    /// This signer already has the input's content.
     Duplicate,
     /// The sender has restarted since it sent the message.
     OldEpoch,
@@ -25,7 +24,6 @@ pub enum Ignored {
     UnknownEvent,
     /// This signer does not have the proposal, or not yet.
     UnknownProposal,
-    /// The request is known already.
     KnownEvent,
     /// A final transaction has paid or voided the request.
     FinalEvent,
@@ -45,13 +43,10 @@ pub enum Ignored {
     OtherConfig,
     /// The approval or partial signature does not match its proposal.
     Mismatch,
-    /// The signatures do not verify.
     BadPartial,
     /// The sender, or the source of the request, has reached a limit.
     TooMany,
-    /// The evidence or signature failed verification.
     VerifyFailed,
-    /// The group has no such member.
     UnknownMember,
     /// This signer does not wait for the transaction.
     UnknownTransaction,

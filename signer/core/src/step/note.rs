@@ -19,7 +19,6 @@ pub enum Note {
         /// The member that sent the request. None if a client sent it to this signer.
         from: Option<MemberIndex>,
     },
-    /// The policy forbids a payment.
     EventDenied {
         event: EventKey,
         denial: Denial,
@@ -29,13 +28,11 @@ pub enum Note {
     /// A payment is held, for example by a spending limit.
     EventHeld {
         event: EventKey,
-        /// The rule that holds the payment.
         denial: Denial,
     },
     /// Another member sent evidence that failed verification here.
     EvidenceRejected {
         from: MemberIndex,
-        /// The source that the evidence should come from.
         source: SourceName,
         /// The reason, for programs.
         code: String,
@@ -50,7 +47,6 @@ pub enum Note {
     },
     /// This signer was the proposer, and could not build a transaction.
     DraftFailed {
-        /// The request that waits for a transaction.
         event: EventKey,
         /// The reason, for people.
         reason: String,
@@ -91,7 +87,6 @@ pub enum Note {
     Certified {
         proposal: ProposalId,
     },
-    /// This signer signed a proposal.
     PartialMade {
         proposal: ProposalId,
     },
@@ -102,7 +97,6 @@ pub enum Note {
         proposal: ProposalId,
         transaction: TransactionId,
     },
-    /// This signer submitted a transaction to its node.
     Submitted {
         transaction: TransactionId,
         outcome: SubmitOutcome,
@@ -133,7 +127,6 @@ pub enum Note {
         events: Vec<EventKey>,
         transaction: TransactionId,
     },
-    /// The group received a deposit.
     Deposited {
         transaction: TransactionId,
         amount: Sompi,
@@ -169,7 +162,6 @@ pub enum Note {
         view: u64,
         proposer: MemberIndex,
     },
-    /// Another policy is in force here.
     PolicyChanged {
         /// The digest of the policy. Members with equal digests have the same policy.
         digest: PolicyDigest,
@@ -206,7 +198,6 @@ pub enum Note {
     PredecessorMoved,
     /// An admin command overrode a safeguard.
     Intervened(crate::Intervention),
-    /// This signer accepted a policy that its owners signed.
     PolicySigned(PolicySignature),
     /// This policy's timelock has ended, so the policy before it no longer restricts payments.
     BaselineMoved(PolicySignature),
@@ -214,9 +205,7 @@ pub enum Note {
     Ruled {
         /// The name of the approver or guardian in the policy.
         by: String,
-        /// The hash of the approval, veto or freeze.
         hash: igra_group::Digest,
-        /// The approval, veto or freeze with its signature.
         ruling: Box<crate::values::Ruling>,
     },
 }

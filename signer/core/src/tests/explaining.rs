@@ -3,14 +3,14 @@
 use super::*;
 use crate::{Explanation, Reason, StoreWarnings, messages::Health};
 
-/// The signer's explanation of the event, which must be one sentence.
+/// The signer's explanation of the event, which must be one sentence, and perhaps a note.
 fn explained(signer: &Signer, event: &VerifiedEvent) -> Explanation {
     let session = signer.coordinator.session(&key(event)).unwrap();
     one_sentence(Explanation::of(&session, &signer.coordinator.view(), signer.now.utc))
 }
 
 fn one_sentence(explanation: Explanation) -> Explanation {
-    let text = &explanation.text;
+    let text = explanation.text.split(" Note that ").next().unwrap();
     let first = text.chars().next().unwrap();
     assert!(first.is_uppercase() || text.starts_with("signer-"), "{text}");
     assert!(text.ends_with('.') && !text.contains(". ") && !text.contains("  "), "{text}");

@@ -11,18 +11,15 @@ use super::time::UnixSeconds;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, BorshSerialize, BorshDeserialize)]
 #[serde(rename_all = "snake_case", tag = "verdict")]
 pub enum Verdict {
-    /// The group may pay the request.
     Allow,
     /// The group may not pay the request now, but perhaps later.
     Hold {
-        /// The rule that holds the request.
         denial: Denial,
         /// When the hold ends, if that is known.
         until: Option<UnixSeconds>,
     },
     /// The group may not pay the request under this policy.
     Deny {
-        /// The rule that forbids the payment.
         denial: Denial,
     },
 }
@@ -121,7 +118,6 @@ impl Denial {
 }
 
 impl DenialCode {
-    /// Every code.
     pub const ALL: [Self; Self::VARIANTS.len()] = *Self::VARIANTS.first_chunk().unwrap();
 
     /// The stable name in API responses, metrics and the reference.

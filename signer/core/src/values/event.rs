@@ -27,7 +27,6 @@ pub struct Evidence {
     pub bytes: Vec<u8>,
 }
 
-/// The reason why evidence failed verification.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub enum EvidenceFault {
     /// The bytes prove nothing under any policy.

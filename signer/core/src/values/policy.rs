@@ -190,9 +190,7 @@ pub enum VolumeWindow {
 #[derive(Clone, Debug, PartialEq, Eq, BorshSerialize, BorshDeserialize)]
 pub enum VolumeScope {
     Group,
-    /// The payments that this source asked for.
     Source(SourceName),
-    /// The payments to each destination separately.
     Destination,
 }
 

@@ -48,7 +48,7 @@ pub(super) fn why_refused(text: &str, network: Network) -> String {
 }
 
 /// Without blanks and capitals.
-pub(crate) fn plain(text: &str) -> String {
+pub fn plain(text: &str) -> String {
     let is_blank = |letter: char| {
         letter.is_whitespace() || is_invisible(letter) || matches!(letter, '\u{200c}' | '\u{200d}')
     };

@@ -8,29 +8,20 @@ use super::format;
 /// The lag in DAA score that is not shown, because the Kaspa node may only have been queried earlier than the others.
 const TOLERATED_LAG: u64 = 200;
 
-/// What is wrong with a member: as a label, and as the rest of a sentence after its name.
-pub(super) fn describe(trouble: Trouble) -> (&'static str, &'static str) {
+fn label(trouble: Trouble) -> &'static str {
     match trouble {
-        Trouble::Away => ("Unreachable", "cannot be reached"),
-        Trouble::Halted => ("Halted", "is halted"),
-        Trouble::AwaitsPolicy => {
-            ("Waiting for policy", "has a signed policy that is unconfirmed or unreadable")
-        }
-        Trouble::Quarantined => ("In quarantine", "is in quarantine"),
-        Trouble::AwaitsPredecessor => {
-            ("Waiting for funds", "is waiting for the funds of the group's predecessor")
-        }
-        Trouble::TooOld => ("Too old", "runs a release that is too old for this group"),
-        Trouble::OtherConfiguration => ("Configuration differs", "has a different group configuration"),
-        Trouble::NodeDown => ("Waiting for Kaspa node", "has no synced Kaspa node"),
-        Trouble::DiskNearlyFull => ("Disk nearly full", "has a disk that is nearly full"),
-        Trouble::Starting => {
-            ("Starting", "has started, and is waiting for the other members or for its Kaspa node")
-        }
-        Trouble::LacksHistory => {
-            ("Payment history missing", "lacks the group's payment history, and holds every request")
-        }
-        Trouble::Other => ("Cannot sign", "reports that it cannot sign now"),
+        Trouble::Away => "Unreachable",
+        Trouble::Halted => "Halted",
+        Trouble::AwaitsPolicy => "Waiting for policy",
+        Trouble::Quarantined => "In quarantine",
+        Trouble::AwaitsPredecessor => "Waiting for funds",
+        Trouble::TooOld => "Too old",
+        Trouble::OtherConfiguration => "Configuration differs",
+        Trouble::NodeDown => "Waiting for Kaspa node",
+        Trouble::DiskNearlyFull => "Disk nearly full",
+        Trouble::Starting => "Starting",
+        Trouble::LacksHistory => "Payment history missing",
+        Trouble::Other => "Cannot sign",
     }
 }
 
@@ -54,8 +45,8 @@ fn row(member: &MemberView, group: &GroupView, now: UnixSeconds) -> Markup {
                 @if let Some(version) = &member.software { small { "version " (version) } }
             }
             td {
-                @match group.trouble_of(member).map(describe) {
-                    Some((label, _)) => strong.bad { (label) },
+                @match member.trouble.map(label) {
+                    Some(label) => strong.bad { (label) },
                     None => span.well { "Can sign" },
                 }
                 small {

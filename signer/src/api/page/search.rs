@@ -12,8 +12,8 @@ use igra_tx::{EventKey, Script, TransactionId};
 use super::query_ledger;
 use crate::{
     api::{Api, error::ApiError, ledger::with_requests, objections},
-    handle::NoAnswer,
     ledger::{DepositQuery, Forwarded, Ledger, LedgerError, LedgerPosition, Located},
+    runtime::handle::NoAnswer,
 };
 
 /// The most payments of one transaction, and the most deposits, that are looked up.
@@ -71,7 +71,10 @@ pub(super) async fn find(api: &Api, overview: &Overview, text: &str) -> Result<S
         let mut stopped = objections::of(&view);
         match objections::advice(view.state, &stopped) {
             Some(advice) => explanation.text = advice,
-            None => stopped.retain(|stop| !stop.is_named_in(&explanation.text)),
+            None => {
+                let named = view.denial.as_ref().and_then(|it| RequestStop::named_by(explanation.reason, it));
+                stopped.retain(|stop| Some(stop) != named.as_ref());
+            }
         }
         let accepted = times.get(place).copied().flatten();
         payments.push(PaymentMatch { view, explanation, stops: stopped, accepted });

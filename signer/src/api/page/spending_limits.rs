@@ -6,7 +6,7 @@ use igra_core::{BudgetOf, BudgetView, UnixSeconds, VolumeWindow};
 use maud::{Markup, html};
 
 use super::format;
-use crate::handle::RuleNames;
+use crate::policy::RuleNames;
 
 /// The most bars. Only the spending limits with the highest usage are shown.
 const MOST: usize = 8;

@@ -1,15 +1,15 @@
 //! The top of the page: the group's health, its balance, and what needs attention.
 
-use igra_api::ReserveStatus;
+use igra_api::{GroupAnswer, ReserveStatus};
 use igra_config::text::visible;
-use igra_core::{GroupView, MemberView};
+use igra_core::GroupView;
+use igra_status::{Evidence, Finding, State, Verdict};
 use maud::{Markup, html};
 use strum::IntoStaticStr;
 
-use super::{format, members, payments::Payments, spending_limits::SpendingLimits};
-use crate::reserve::warning;
+use super::{format, payments::Payments, spending_limits::SpendingLimits};
+use crate::{api::Identity, reserve};
 
-/// The group's overall health.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 #[derive(IntoStaticStr)]
 #[strum(serialize_all = "snake_case")]
@@ -17,24 +17,17 @@ pub(super) enum Level {
     Well,
     /// The group pays, but something needs attention.
     Attention,
-    /// Too few members can take part, or a guardian has frozen the group.
+    /// The group cannot pay, or this member cannot tell that it can.
     Down,
 }
 
 pub(super) struct Summary {
     pub(super) level: Level,
+    verdict: Verdict,
     concerns: Vec<String>,
 }
 
 impl Level {
-    pub(super) fn title(self) -> &'static str {
-        match self {
-            Self::Well => "Healthy",
-            Self::Attention => "Attention",
-            Self::Down => "Cannot pay",
-        }
-    }
-
     pub(super) fn as_str(self) -> &'static str {
         self.into()
     }
@@ -54,60 +47,57 @@ impl Level {
 
 impl Summary {
     pub(super) fn of(
-        group: &GroupView,
+        (group, identity): (&GroupView, &Identity),
         payments: &Payments<'_>,
         budgets: &SpendingLimits,
         reserve: Option<&ReserveStatus>,
     ) -> Self {
-        let mut concerns: Vec<String> =
-            group.members.iter().flat_map(|member| about_member(member, group)).collect();
-        if let Some(successor) = group.successor.as_ref().filter(|successor| !successor.confirmed) {
-            concerns.push(format!(
-                "The policy moves the funds to {}, but no administrator has confirmed that \
-                 address at this member.",
-                successor.address
-            ));
-        }
-        concerns.extend(group.freezes().map(|stop| format!("{}.", visible(&stop.to_string()))));
-        if let Some(until) = group.signed_policy.as_ref().and_then(|signed| signed.delayed_until) {
-            concerns.push(format!(
-                "The owners have signed a new policy. Payments that only the new policy \
-                 allows are held until {}.",
-                crate::date::time(until)
-            ));
-        }
+        let mut evidence = Evidence::of_views(&GroupAnswer::new(group.clone(), identity), &[]);
+        evidence.findings.extend(reserve.and_then(reserve::finding));
+        let verdict = evidence.verdict();
+        let timelock = verdict.timelock.map(|until| Finding::Timelock { until }.statement());
+        let mut concerns = Vec::from_iter(verdict.causes.iter().map(ToString::to_string).chain(timelock));
+        // The findings leave out who has stopped the group, and why.
+        concerns
+            .extend(group.halt.iter().map(|halt| format!("{} is halted: {}", identity.member, halt.text)));
+        concerns.extend(group.freezes().map(|stop| visible(&stop.to_string())));
         if payments.stuck_total > 0 {
             let waits = if payments.stuck_total == 1 { "is waiting" } else { "are waiting" };
-            concerns.push(format!("{} {waits}.", format::count(payments.stuck_total, "payment")));
+            concerns.push(format!("{} {waits}", format::count(payments.stuck_total, "payment")));
         }
         let full = budgets.nearly_used();
         if full > 0 {
             let is = if full == 1 { "is" } else { "are" };
-            concerns.push(format!("{} {is} nearly reached.", format::count(full, "spending limit")));
+            concerns.push(format!("{} {is} nearly reached", format::count(full, "spending limit")));
         }
-        concerns.extend(reserve.and_then(warning).map(|warning| format!("Reserve: {warning}.")));
-        let pays = group.members_able() >= usize::from(group.quorum) && group.freezes().next().is_none();
-        let level = match (pays, concerns.is_empty()) {
-            (false, _) => Level::Down,
-            (true, false) => Level::Attention,
-            (true, true) => Level::Well,
+        let level = match (verdict.state.can_pay(), concerns.is_empty()) {
+            (Some(false) | None, _) => Level::Down,
+            (Some(true), false) => Level::Attention,
+            (Some(true), true) => Level::Well,
         };
-        Self { level, concerns }
+        Self { level, verdict, concerns }
+    }
+
+    /// For the page's title, and for its heading.
+    pub(super) fn titles(&self) -> (&'static str, &'static str) {
+        match self.level {
+            Level::Well => ("Healthy", "The group is healthy"),
+            Level::Attention => ("Attention", "Something needs attention"),
+            Level::Down if self.verdict.state == State::PartlyFrozen => {
+                ("Frozen here", "This member has a freeze")
+            }
+            Level::Down => ("Cannot pay", "The group cannot pay now"),
+        }
     }
 
     pub(super) fn headline(&self, group: &GroupView) -> Markup {
-        let (able, members) = (group.members_able(), group.members.len());
-        let headline = match self.level {
-            Level::Well => "The group is healthy",
-            Level::Attention => "Something needs attention",
-            Level::Down => "The group cannot pay now",
-        };
         html! {
             div.headline role="status" {
-                h1 { (headline) }
-                @if !self.concerns.is_empty() { ul { @for concern in &self.concerns { li { (concern) } } } }
+                h1 { (self.titles().1) }
+                @if !self.concerns.is_empty() { ul { @for concern in &self.concerns { li { (concern) "." } } } }
                 p {
-                    (able) " of " (members) " members can sign; the quorum is " (group.quorum) "."
+                    (self.verdict.able) " of " (group.members.len()) " members can sign; the quorum is " (group.quorum) "."
+                    @if let Some(step) = &self.verdict.next { " Next, " (step.purpose()) "." }
                 }
             }
         }
@@ -115,6 +105,9 @@ impl Summary {
 }
 
 pub(super) fn funds(group: &GroupView) -> Markup {
+    if !group.node_synced && group.coins == 0 {
+        return html! { section.funds aria-label="Funds" { p.soft { "The balance is unknown until the Kaspa node is synced." } } };
+    }
     let all = group.spendable == group.balance;
     let balance = format::grouped(group.balance);
     let (whole, fraction) = balance.split_at(balance.find('.').unwrap_or(balance.len()));
@@ -129,25 +122,4 @@ pub(super) fn funds(group: &GroupView) -> Markup {
             p { (format::id(&group.address)) }
         }
     }
-}
-
-fn about_member(member: &MemberView, group: &GroupView) -> Vec<String> {
-    let name = &member.name;
-    let mut concerns = Vec::new();
-    if let Some((_, sentence)) = group.trouble_of(member).map(members::describe) {
-        let halt = group.halt.as_ref().filter(|_| member.index == group.me);
-        concerns.push(match halt {
-            Some(halt) => format!("{name} is halted: {}.", halt.text),
-            None => format!("{name} {sentence}."),
-        });
-    }
-    if member.policy.is_some_and(|policy| policy != group.policy) {
-        concerns.push(format!("{name} has a different policy from this member."));
-    }
-    if !member.equivocations.is_empty() {
-        concerns.push(format!(
-            "{name} contradicted itself with two approvals, so its key or its software cannot be trusted."
-        ));
-    }
-    concerns
 }

@@ -28,10 +28,10 @@ use crate::{
         Access, Api, Identity, RateLimit, Tokens,
         tests::http::{self, Answer},
     },
-    handle::{ApiHandle, request::Request},
     ledger::{Ledger, StoredVia, tests::member::customers_coin},
     metrics::Metrics,
     reserve::SharedReserve,
+    runtime::handle::{ApiHandle, Queues, Request},
 };
 
 const READ: &str = "read-token-of-16-or-more";
@@ -57,17 +57,12 @@ async fn serve_with(trio: Trio, ledger: &Arc<Ledger>, access: Access) -> ServedP
 async fn serve_all(trio: Trio, ledger: &Arc<Ledger>, reserve: SharedReserve, access: Access) -> ServedPage {
     let identity = Arc::new(Identity::new(&trio.group, ME).unwrap());
     let trio = Arc::new(Mutex::new(trio));
-    let (handle, mut requests) = ApiHandle::new();
-    let (handle, seen) = (handle.with_ledger(ledger).with_reserve(reserve), trio.clone());
+    let (senders, mut requests) = Queues::new();
+    let (handle, seen) =
+        (ApiHandle::with_senders(senders).with_ledger(ledger).with_reserve(reserve), trio.clone());
     tokio::spawn(async move {
-        while let Some(request) = requests.recv().await {
-            let trio = seen.lock().unwrap();
-            match request {
-                Request::Overview { answer } => drop(answer.send(trio.overview())),
-                Request::Budgets { answer } => drop(answer.send(trio.budgets())),
-                Request::Explain { key, answer } => drop(answer.send(trio.explain(&key))),
-                other => panic!("the page does not ask {other:?}"),
-            }
+        while let Request::Read(read) = requests.one().await {
+            read(seen.lock().unwrap().reading())();
         }
     });
     let verifier = Arc::new(|| panic!("nobody sends an event"));
@@ -246,9 +241,7 @@ async fn the_browser_may_run_and_load_only_what_is_in_the_page() {
 
 #[tokio::test]
 async fn a_signer_that_is_stopping_says_so_to_people_too() {
-    let (handle, requests) = ApiHandle::new();
-    drop(requests);
-    let error = handle.overview().await.unwrap_err();
+    let error = ApiHandle::with_senders(Queues::new().0).budgets().await.unwrap_err();
     let answer = super::unavailable(error);
     assert_eq!(answer.status(), StatusCode::SERVICE_UNAVAILABLE);
     assert_eq!(answer.headers()["content-type"], "text/html; charset=utf-8");

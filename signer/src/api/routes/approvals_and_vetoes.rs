@@ -72,7 +72,9 @@ pub(crate) async fn list(State(api): State<Api>) -> Result<Json<Stops>, ApiError
 }
 
 async fn stops(api: &Api) -> Result<Stops, ApiError> {
-    let (stops, proofs) = api.handle.at_read_priority().stops().await?;
+    let handle = api.handle.at_read_priority();
+    let (stops, proofs) =
+        handle.read(|it| (it.coordinator.stops(), it.coordinator.proofs_of_stops())).await?;
     Ok(Stops::new(api.identity.member.clone(), stops, proofs.iter().map(hex::encode).collect()))
 }
 

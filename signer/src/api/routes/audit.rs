@@ -16,6 +16,8 @@ use crate::{
         routes::{events::event_key, times},
     },
     audit::{Found, Line, Search, in_words},
+    log::in_one_line,
+    runtime::handle::on_reader_thread,
 };
 
 pub(crate) async fn list(
@@ -31,9 +33,12 @@ pub(crate) async fn list(
     let bad_id = |_| ApiError::malformed("a proposal id must be 64 hex digits").with("field", "proposals");
     let proposals =
         proposals.split_terminator(',').map(str::parse).collect::<Result<_, _>>().map_err(bad_id)?;
-    let found = api.handle.audit(Search { after, since: since.map(UnixSeconds), event, proposals }).await?;
-    let Found { entries, next } =
-        found.map_err(|why| ApiError::new(StatusCode::CONFLICT, ErrorCode::AuditUnreadable, why))?;
+    let search = Search { after, since: since.map(UnixSeconds), event, proposals };
+    let store = api.handle.run(|signer, _| signer.store.reader()).await?;
+    let found = on_reader_thread(move || search.page(&store)).await?;
+    let Found { entries, next } = found.map_err(|error| {
+        ApiError::new(StatusCode::CONFLICT, ErrorCode::AuditUnreadable, in_one_line(&error))
+    })?;
     let names: Vec<String> =
         api.handle.group().await?.members.into_iter().map(|member| member.name).collect();
     let item = |(place, value): (u64, Vec<u8>)| {

@@ -23,7 +23,12 @@ pub(crate) async fn confirm(
     let reason = with_caller(caller.as_deref(), &reason)?;
     // The previous policy is set first, so that the newest policy is never confirmed without its timelock.
     if let Some(file) = previous {
-        let input = api.handle.at_read_priority().read_previous_policy(hash, file).await?;
+        let input = api
+            .handle
+            .at_read_priority()
+            .run(move |signer, _| Some(signer.both.as_ref()?.previous(hash, &file)))
+            .await?;
+        let input = input.unwrap_or_else(|| Err("this member has no owners".to_owned()));
         let input = input.map_err(|why| ApiError::malformed(why).with("field", "previous"))?;
         if let Some(refusal) = refusal(api.handle.admin_command(input).await?) {
             return Err(refusal);

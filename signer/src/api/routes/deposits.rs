@@ -9,8 +9,8 @@ use igra_api::{AccountDeposits, DepositsQuery, FeedQuery};
 use super::{cursor, feed::DEFAULT_PAGE, provisional::refusal};
 use crate::{
     api::{Api, error::ApiError, ledger::read_ledger},
-    handle::NoAnswer,
     ledger::{LedgerPosition, Unlisted},
+    runtime::handle::NoAnswer,
 };
 
 const CURSOR: &str = "d1";

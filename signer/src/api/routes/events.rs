@@ -5,7 +5,7 @@ use axum::{
     extract::{Path, Query, State, rejection::QueryRejection},
     response::{IntoResponse, Response},
 };
-use igra_api::{ErrorCode, EventAnswer, EventPage, EventQuery, RequestQuery};
+use igra_api::{ErrorCode, EventAnswer, EventPage, EventQuery, RequestQuery, RequestStop};
 use igra_core::{SessionState, SessionView, SourceName};
 use igra_events::Submission;
 use igra_tx::EventKey;
@@ -52,8 +52,9 @@ async fn with_rejection(api: &Api, event: EventKey, unknown: ApiError) -> ApiErr
 
 pub(crate) async fn explained(api: &Api, event: EventKey) -> Result<Json<EventAnswer>, ApiError> {
     let (session, mut explanation) = api.handle.explain(event).await?.ok_or_else(ApiError::unknown_event)?;
+    let named = session.denial.as_ref().and_then(|denial| RequestStop::named_by(explanation.reason, denial));
     let answer = answers(api, vec![session]).await.remove(0);
-    let stopped = answer.all_stops();
+    let mut stopped = answer.all_stops();
     if answer.state == SessionState::Void && answer.stops.is_none() {
         explanation.text = UNKNOWN_STOPS.to_owned();
     } else if answer.state == SessionState::Void && !answer.is_known() && answer.rejected != Some(true) {
@@ -65,7 +66,8 @@ pub(crate) async fn explained(api: &Api, event: EventKey) -> Result<Json<EventAn
     } else if let Some(advice) = objections::advice(answer.state, &stopped) {
         explanation.text = format!("{}{advice}", objections::in_words(&stopped));
     } else {
-        explanation.text = objections::named_in(&explanation.text, stopped);
+        stopped.retain(|stop| Some(stop) != named.as_ref());
+        explanation.text = format!("{}{}", objections::in_words(&stopped), explanation.text);
     }
     Ok(Json(answer.explained(explanation)))
 }
@@ -78,7 +80,7 @@ pub(crate) async fn request(
         query.map_err(|_| ApiError::malformed("the query needs source=NAME and id=ID"))?;
     let event = EventKey::of_request(api.identity.network, &source, &id);
     // This query comes first. Otherwise the member could learn of the request in between, and report no doubt.
-    let may_have_missed = api.handle.may_have_missed(event).await?;
+    let may_have_missed = api.handle.read(move |it| it.coordinator.may_have_missed(&event)).await?;
     match explained(&api, event).await {
         Ok(mut answer) => {
             (answer.source, answer.id) = (Some(SourceName(source)), Some(id));
@@ -136,10 +138,12 @@ pub(crate) async fn list(
         return Err(ApiError::malformed(message).with("field", "limit"));
     }
     // One request more than the limit shows whether there is a next page.
-    let mut sessions = match query.held {
-        true => api.handle.held(after, limit + 1).await?,
-        false => api.handle.sessions(after, limit + 1, query.open).await?,
-    };
+    let page = api.handle.read(move |it| match (query.held, query.open) {
+        (true, _) => it.coordinator.held_sessions(after, limit + 1),
+        (false, true) => it.coordinator.open_sessions(after, limit + 1),
+        (false, false) => it.coordinator.sessions(after, limit + 1),
+    });
+    let mut sessions = page.await?;
     let more = sessions.len() > limit;
     sessions.truncate(limit);
     let next = sessions.last().filter(|_| more).map(|session| session.event);

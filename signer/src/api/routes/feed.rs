@@ -16,8 +16,8 @@ use super::{cursor, times};
 use crate::{
     api::{Api, error::ApiError, ledger::read_ledger},
     date,
-    handle::NoAnswer,
     ledger::{FeedExcerpt, FeedRange, Gap, Ledger, Start},
+    runtime::handle::NoAnswer,
 };
 
 pub(super) const DEFAULT_PAGE: usize = 100;

@@ -6,7 +6,7 @@ use igra_api::{Capacity, GroupAnswer};
 use crate::{
     api::{Api, Identity, error::ApiError},
     date::utc_now,
-    handle::ApiHandle,
+    runtime::handle::ApiHandle,
 };
 
 pub(crate) async fn group(State(api): State<Api>) -> Result<Json<GroupAnswer>, ApiError> {

@@ -22,6 +22,7 @@ use crate::api::{
         events::event_key,
     },
 };
+use crate::runtime::handle::Reading;
 
 /// The default page size. A page of this size also fits into the body of one request.
 const USUAL_PAGE: usize = 100;
@@ -55,10 +56,12 @@ pub(crate) async fn history(
     })?;
     let (after, limit) =
         (after.map(|key| event_key(&key, "after")).transpose()?, limit.unwrap_or(USUAL_PAGE));
-    let (through, mut events) = api.handle.past(after, limit + 1).await?;
+    let page = api.handle.read(move |Reading { coordinator: core, .. }| {
+        (core.knows_ended_through(), core.past_events(after, limit + 1), core.closed_events(after, limit + 1))
+    });
+    let (through, mut events, mut closed) = page.await?;
     // Amounts are optional, because with them a default page would not fit into the body of a request.
     events.iter_mut().filter(|_| !amounts).for_each(|past| *past = past.ended.into());
-    let mut closed = api.handle.closed(after, limit + 1).await?;
     let ended = events.iter().map(|past| past.ended.event);
     let keys: BTreeSet<EventKey> = ended.chain(closed.iter().map(|closed| closed.event)).collect();
     let next = keys.iter().nth(limit - 1).copied().filter(|_| keys.len() > limit);

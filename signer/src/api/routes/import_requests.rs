@@ -8,7 +8,7 @@ use igra_events::event_key;
 use super::history::read;
 use crate::{
     api::{Api, error::ApiError, ledger::read_ledger},
-    handle::NoAnswer,
+    runtime::handle::NoAnswer,
 };
 
 /// Nothing is paid or refused because of an imported request, so its signatures are not checked.

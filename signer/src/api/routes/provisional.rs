@@ -16,8 +16,8 @@ use super::{
 };
 use crate::{
     api::{Api, error::ApiError, ledger::read_ledger},
-    handle::NoAnswer,
     ledger::{Ledger, Listing, ProvisionalCursor, Unlisted},
+    runtime::handle::NoAnswer,
 };
 
 const CURSOR: &str = "p1";

@@ -33,7 +33,7 @@ use crate::{
         ledger::{caught_up, read_ledger},
         server::auth,
     },
-    handle::NoAnswer,
+    runtime::handle::NoAnswer,
 };
 
 /// The most calls of one batch at the main loop at once. They share a database write, and must not fill its queue.

@@ -25,7 +25,7 @@ pub(crate) async fn show(State(api): State<Api>, body: Bytes) -> Result<Json<Eve
     let network = api.identity.network;
     let (key, payload) = (request.event_key(network), request.payload_hash(&request.check(network)?));
     // This query comes first. Otherwise the member could learn of the request in between, and wrongly rule it out.
-    let may_have_missed = api.handle.may_have_missed(key).await?;
+    let may_have_missed = api.handle.read(move |it| it.coordinator.may_have_missed(&key)).await?;
     let session = api.handle.session(key).await?;
 
     let is_over = request.deadline.is_some_and(|at| at.saturating_add(CLOCK_MARGIN_SECONDS) < utc_now().0);

@@ -5,12 +5,12 @@ use igra_api::{ConsolidationQuery, Consolidations, WalletActivity, WalletAnswer}
 
 use crate::{
     api::{Api, error::ApiError, ledger::read_ledger},
-    handle::NoAnswer,
     ledger::Ledger,
+    runtime::handle::NoAnswer,
 };
 
 pub(crate) async fn summary(State(api): State<Api>) -> Result<Json<WalletAnswer>, ApiError> {
-    Ok(Json(WalletAnswer::new(api.handle.utxos().await?)))
+    Ok(Json(WalletAnswer::new(api.handle.read(|it| it.coordinator.utxo_summary()).await?)))
 }
 
 pub(crate) async fn activity(State(api): State<Api>) -> Result<Json<WalletActivity>, ApiError> {

@@ -7,14 +7,10 @@ use axum::{
     response::{IntoResponse, Response},
     routing::get,
 };
-use igra_api::HealthCheck;
+use igra_api::{CheckStatus, HealthCheck};
 use serde_json::json;
 
-use crate::{
-    date,
-    health::{Check, CheckStatus, Health},
-    metrics::Metrics,
-};
+use crate::{date, health::Health, metrics::Metrics};
 
 pub(crate) fn routes(health: Health, metrics: Metrics) -> Router {
     Router::new()
@@ -38,12 +34,12 @@ async fn live(State(health): State<Health>) -> Response {
 
 /// Ready means that no check fails. The response names the failing checks.
 async fn ready(State(health): State<Health>) -> Response {
-    let failing: Vec<Check> =
+    let failing: Vec<HealthCheck> =
         health.checks().await.into_iter().filter(|check| check.status == CheckStatus::Fail).collect();
     if failing.is_empty() {
         return Json(json!({"status": "ready"})).into_response();
     }
-    let body = json!({"status": "not ready", "failing": failing.into_iter().map(shown).collect::<Vec<_>>()});
+    let body = json!({"status": "not ready", "failing": failing});
     (StatusCode::SERVICE_UNAVAILABLE, Json(body)).into_response()
 }
 
@@ -56,13 +52,9 @@ async fn all(State(health): State<Health>) -> Response {
         (false, true) => (StatusCode::OK, "degraded"),
         (false, false) => (StatusCode::OK, "healthy"),
     };
-    let (version, checks) = (env!("CARGO_PKG_VERSION").to_owned(), checks.into_iter().map(shown).collect());
+    let version = env!("CARGO_PKG_VERSION").to_owned();
     (code, Json(igra_api::Health::new(status.to_owned(), Some(version), checks, Some(date::now()))))
         .into_response()
-}
-
-fn shown(Check { name, status, message, details, latency_ms }: Check) -> HealthCheck {
-    HealthCheck::new(name.to_owned(), status, message, details, latency_ms)
 }
 
 async fn text(State(metrics): State<Metrics>) -> Response {

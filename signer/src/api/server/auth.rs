@@ -131,7 +131,6 @@ fn password(headers: &HeaderMap) -> Option<Zeroizing<Vec<u8>>> {
     Some(Zeroizing::new(pair.split_off(colon + 1)))
 }
 
-/// Why a caller is refused.
 pub(crate) enum AuthError {
     /// The token is missing or unknown. The response does not say which.
     Unknown,

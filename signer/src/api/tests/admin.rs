@@ -1,9 +1,13 @@
 //! Tests the admin port: health and metrics.
 
-use super::*;
+use igra_api::HealthCheck;
+use igra_status::{Finding, check::passed};
 
-async fn admin(checks: Vec<Check>) -> Served {
-    let health = Health::starting();
+use super::*;
+use crate::health::Heartbeat;
+
+async fn admin(checks: Vec<HealthCheck>) -> Served {
+    let health = Health::default();
     health.begin(Heartbeat::new(), move || {
         let checks = checks.clone();
         async move { checks }
@@ -20,15 +24,9 @@ async fn admin_of(health: Health) -> Served {
     Served { address, metrics, _stop: stop }
 }
 
-fn check(name: &'static str, status: CheckStatus) -> Check {
-    Check { name, status, message: format!("{name} it is"), details: Default::default(), latency_ms: 3 }
-        .with("error", "silent")
-}
-
 #[tokio::test]
 async fn readiness_names_what_fails_while_the_process_lives() {
-    let admin =
-        admin(vec![check("storage", CheckStatus::Pass), check("kaspa-node", CheckStatus::Fail)]).await;
+    let admin = admin(vec![passed("storage", ""), Finding::NoNode.into()]).await;
     let (live, _) = admin.get("/health/live").await;
     let (ready, body) = admin.get("/health/ready").await;
     let (health, all) = admin.get("/health").await;
@@ -36,8 +34,8 @@ async fn readiness_names_what_fails_while_the_process_lives() {
     assert_eq!(
         body["failing"],
         json!([{
-            "name": "kaspa-node", "status": "fail", "message": "kaspa-node it is",
-            "details": {"error": "silent"}, "latencyMs": 3,
+            "name": "kaspa-node", "status": "fail", "message": Finding::NoNode.to_string(),
+            "details": {"finding": {"code": "no_node"}}, "latencyMs": 0,
         }])
     );
     assert_eq!((health, &all["status"]), (StatusCode::SERVICE_UNAVAILABLE, &json!("unhealthy")));
@@ -46,7 +44,7 @@ async fn readiness_names_what_fails_while_the_process_lives() {
 
 #[tokio::test]
 async fn a_warning_degrades_health_but_does_not_fail_it() {
-    let admin = admin(vec![check("storage", CheckStatus::Pass), check("gossip", CheckStatus::Warn)]).await;
+    let admin = admin(vec![passed("storage", ""), Finding::Frozen.into()]).await;
     assert_eq!(admin.get("/health/ready").await, (StatusCode::OK, json!({"status": "ready"})));
     let (status, body) = admin.get("/health").await;
     assert_eq!((status, &body["status"]), (StatusCode::OK, &json!("degraded")));
@@ -64,7 +62,7 @@ async fn metrics_are_text_and_other_paths_get_the_standard_error() {
 
 #[tokio::test]
 async fn a_signer_that_loads_its_database_is_alive_and_not_ready() {
-    let admin = admin_of(Health::starting()).await;
+    let admin = admin_of(Health::default()).await;
     assert_eq!(admin.get("/health/live").await.0, StatusCode::OK);
     let (ready, body) = admin.get("/health/ready").await;
     assert_eq!((ready, &body["failing"][0]["name"]), (StatusCode::SERVICE_UNAVAILABLE, &json!("start")));

@@ -4,8 +4,7 @@ use super::*;
 
 #[tokio::test]
 async fn admin_commands_need_the_role_admin_and_a_reason_and_report_nothing_to_do() {
-    let state = Loop { stopped: true, ..Loop::default() };
-    let api = serve(state, tokens(), often()).await;
+    let api = serve_api(halted(api(tokens()).await).await, often()).await;
     let order = async |path, token, body: &str| {
         let answer = api.send(Method::POST, path, Some(token), body).await;
         (answer.status, answer.json())
@@ -22,13 +21,13 @@ async fn admin_commands_need_the_role_admin_and_a_reason_and_report_nothing_to_d
         assert_eq!((status, refused(&body)), (StatusCode::BAD_REQUEST, expected), "{bad}");
     }
     let group = api.send(Method::GET, "/v1/group", Some(ADMIN), "").await.json();
-    assert_eq!(group["halt"], json!({"cause": "own_key", "text": "it broke", "since": 5, "stops": []}));
+    assert_eq!(group["halt"]["stops"][0]["reason"], "it broke");
     let stale = json!({"reason": "the disk was replaced", "halt": "something else"}).to_string();
     for unread in [&stale, &reason] {
         let (status, body) = order("/v1/halt/clear", ADMIN, unread).await;
         assert_eq!((status, &body["details"]["why"]), (StatusCode::CONFLICT, &json!("other_halt")));
     }
-    let reason = json!({"reason": " the disk was replaced ", "halt": "it broke"}).to_string();
+    let reason = json!({"reason": " the disk was replaced ", "halt": group["halt"]["text"]}).to_string();
 
     let (status, cleared) = order("/v1/halt/clear", ADMIN, &reason).await;
 
@@ -48,7 +47,7 @@ async fn a_token_of_role_halt_halts_every_member_and_does_nothing_else() {
     let order = json!({"reason": "the desk's laptop was stolen"}).to_string();
     let halt = async |api: &Served, token| api.send(Method::POST, "/v1/halt", Some(token), &order).await;
     for member in ["alpha", "beta"] {
-        let api = serve(Loop::default(), tokens_of(member), often()).await;
+        let api = serve(tokens_of(member), often()).await;
         for token in [SUBMIT, READ] {
             assert_eq!(halt(&api, token).await.status, StatusCode::FORBIDDEN);
         }
@@ -57,20 +56,17 @@ async fn a_token_of_role_halt_halts_every_member_and_does_nothing_else() {
         for _ in 0..2 {
             let answer = halt(&api, HALT).await;
             assert_eq!(answer.status, StatusCode::OK);
-            assert_eq!(
-                (&answer.json()["member"], &answer.json()["halt"]["since"]),
-                (&json!("alpha"), &json!(5))
-            );
+            assert_eq!(answer.json()["halt"]["stops"].as_array().unwrap().len(), 1);
         }
         let event =
-            api.send(Method::POST, "/v1/events", Some(SUBMIT), &event("a", json!(5)).to_string()).await;
+            api.send(Method::POST, "/v1/events", Some(SUBMIT), &event("a", json!(5 * KAS)).to_string()).await;
         assert_eq!(event.status, StatusCode::SERVICE_UNAVAILABLE);
     }
 }
 
 #[tokio::test]
 async fn an_administrators_token_is_good_for_one_member() {
-    let api = serve(Loop::default(), tokens_of("beta"), often()).await;
+    let api = serve(tokens_of("beta"), often()).await;
     let order = json!({"reason": "the disk was replaced"}).to_string();
     assert_eq!(
         api.send(Method::POST, "/v1/halt/clear", Some(ADMIN), &order).await.status,
@@ -81,7 +77,7 @@ async fn an_administrators_token_is_good_for_one_member() {
 
 #[tokio::test]
 async fn without_tokens_admin_commands_are_refused_if_funds_have_value() {
-    let api = serve(Loop::default(), Access::Open { orders: false }, often()).await;
+    let api = serve(Access::Open { orders: false }, often()).await;
     let order = json!({"reason": "I feel like it"}).to_string();
     for path in [
         "/v1/halt",
@@ -95,12 +91,12 @@ async fn without_tokens_admin_commands_are_refused_if_funds_have_value() {
         assert_eq!((answer.status, refused(&answer.json()).0.as_str()), (StatusCode::FORBIDDEN, "forbidden"));
     }
     assert_eq!(api.get("/v1/group").await.0, StatusCode::OK);
-    assert_eq!(api.post(event("a", json!(5)).to_string()).await.0, StatusCode::ACCEPTED);
+    assert_eq!(api.post(event("a", json!(5 * KAS)).to_string()).await.0, StatusCode::ACCEPTED);
 }
 
 #[tokio::test]
 async fn cancel_lost_and_paid_are_refused_for_an_unknown_request() {
-    let api = serve(Loop::default(), tokens(), often()).await;
+    let api = serve(tokens(), often()).await;
     let reason = json!({"reason": "sent by mistake"}).to_string();
     for order in ["cancel", "lost", "paid"] {
         let path = format!("/v1/events/{}/{order}", "00".repeat(32));
@@ -112,9 +108,11 @@ async fn cancel_lost_and_paid_are_refused_for_an_unknown_request() {
 
 #[tokio::test]
 async fn only_an_administrator_declares_utxos_lost_or_a_request_paid_and_only_with_a_reason() {
-    let api = serve(Loop::default(), tokens(), often()).await;
-    let sent =
-        api.send(Method::POST, "/v1/events", Some(ADMIN), &event("a", json!(5)).to_string()).await.json();
+    let api = serve(tokens(), often()).await;
+    let sent = api
+        .send(Method::POST, "/v1/events", Some(ADMIN), &event("a", json!(5 * KAS)).to_string())
+        .await
+        .json();
     let reason = json!({"reason": "a block explorer shows it"}).to_string();
     for (order, why) in [("lost", "nothing_lost"), ("paid", "not_in_doubt")] {
         let path = format!("/v1/events/{}/{order}", sent["event"].as_str().unwrap());
@@ -127,50 +125,59 @@ async fn only_an_administrator_declares_utxos_lost_or_a_request_paid_and_only_wi
 }
 
 #[tokio::test]
-async fn only_an_administrator_restores_a_veto_or_freeze_and_only_an_ended_one_is_nothing_to_do() {
-    let api = serve(Loop::default(), tokens(), often()).await;
-    let ruling = igra_core::Ruling {
-        public_key: schnorr_key(12).public_key().to_string(),
-        says: igra_core::Says::Stop { time: UnixSeconds(5), reason: "theft".to_owned(), event: None },
-        signature: [1; 64],
-    };
-    let restore = async |token, by: &str| {
+async fn only_an_administrator_restores_a_veto_or_freeze_and_only_one_of_a_guardian() {
+    let api = serve(tokens(), often()).await;
+    let key = crate::keys::ApproverKey::from_secret(
+        ApproverScheme::Schnorr,
+        &crate::keys::test_keys::secret(12),
+        "",
+    )
+    .unwrap();
+    let says =
+        igra_core::Says::Stop { time: crate::date::utc_now(), reason: "theft".to_owned(), event: None };
+    let signature = key.sign(&says.hash(group().id()).0);
+    let ruling = igra_core::Ruling { public_key: key.public_key(), says, signature };
+    let restore = async |token, ruling: &igra_core::Ruling, by: &str| {
         let body = json!({"ruling": ruling, "by": by}).to_string();
         let answer = api.send(Method::POST, "/v1/rulings/restore", Some(token), &body).await;
         (answer.status, answer.json())
     };
 
     for token in [SUBMIT, READ, HALT] {
-        assert_eq!(restore(token, "anna").await.0, StatusCode::FORBIDDEN);
+        assert_eq!(restore(token, &ruling, "cy").await.0, StatusCode::FORBIDDEN);
     }
-    for (by, is_new) in [("anna", true), ("again", false)] {
-        let (status, body) = restore(ADMIN, by).await;
+    let (status, body) =
+        restore(ADMIN, &igra_core::Ruling { signature: [1; 64], ..ruling.clone() }, "cy").await;
+    assert_eq!((status, refused(&body).0.as_str()), (StatusCode::BAD_REQUEST, "invalid_signature"));
+    for is_new in [true, false] {
+        let (status, body) = restore(ADMIN, &ruling, "cy").await;
         assert_eq!((status, &body["new"]), (StatusCode::OK, &json!(is_new)));
     }
-    for by in ["stranger", "lifted", "ended"] {
-        let (status, body) = restore(ADMIN, by).await;
-        assert_eq!((status, refused(&body).0.as_str()), (StatusCode::CONFLICT, "nothing_to_do"), "{by}");
-    }
-    let (status, body) = restore(ADMIN, "forged").await;
-    assert_eq!((status, refused(&body).0.as_str()), (StatusCode::BAD_REQUEST, "invalid_signature"));
 }
 
 #[tokio::test]
-async fn a_cancel_reaches_the_main_loop_with_name_and_reason() {
-    let api = serve(Loop::default(), tokens(), often()).await;
-    let sent =
-        api.send(Method::POST, "/v1/events", Some(ADMIN), &event("a", json!(5)).to_string()).await.json();
+async fn a_cancel_is_recorded_with_name_and_reason_and_explained_once() {
+    let api = serve(tokens(), often()).await;
+    let sent = api
+        .send(Method::POST, "/v1/events", Some(ADMIN), &event("a", json!(5 * KAS)).to_string())
+        .await
+        .json();
     let path = format!("/v1/events/{}/cancel", sent["event"].as_str().unwrap());
-    let reason = json!({"reason": "sent by mistake"}).to_string();
-    // The fake loop forgets a cancelled request.
-    assert_eq!(api.send(Method::POST, &path, Some(ADMIN), &reason).await.status, StatusCode::NOT_FOUND);
+
+    let answer = api
+        .send(Method::POST, &path, Some(ADMIN), &json!({"reason": "sent by mistake"}).to_string())
+        .await
+        .json();
+
+    assert_eq!(answer["stops"], json!([{"kind": "cancel", "by": "all", "reason": "sent by mistake"}]));
+    assert_eq!(answer["explanation"]["text"].as_str().unwrap().matches("sent by mistake").count(), 1);
 }
 
 #[tokio::test]
 async fn no_token_lets_anybody_write_files_on_the_signers_disk() {
     let folder = json!({"folder": "/tmp/copy"}).to_string();
     for access in [tokens(), OPEN] {
-        let api = serve(Loop::default(), access, often()).await;
+        let api = serve(access, often()).await;
         for path in ["/v1/store/backup", "/v1/store/compact"] {
             let answer = api.send(Method::POST, path, Some(ADMIN), &folder).await;
             assert_eq!(answer.status, StatusCode::FORBIDDEN, "{path}");

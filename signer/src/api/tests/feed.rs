@@ -5,7 +5,7 @@ use igra_api::{FeedPage, FeedQuery};
 use igra_core::UnixSeconds;
 use serde_json::{Value, json};
 
-use super::{Loop, OPEN, Served, api, often, refused, serve_api};
+use super::{OPEN, Served, api, often, refused, serve_api};
 use crate::{
     api::{Api, error::ApiError, routes::feed},
     date::utc_now,
@@ -145,7 +145,7 @@ async fn a_bad_query_or_the_cursor_of_another_route_is_refused() {
 }
 
 async fn serve(member: &Member) -> Served {
-    let api = api(Loop::default(), OPEN);
+    let api = api(OPEN).await;
     serve_api(Api { handle: api.handle.clone().with_ledger(&member.ledger), ..api }, often()).await
 }
 

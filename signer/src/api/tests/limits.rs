@@ -4,7 +4,7 @@ use super::*;
 
 #[tokio::test]
 async fn a_client_above_the_rate_limit_is_told_to_wait() {
-    let api = serve(Loop::default(), OPEN, rate(1, 3)).await;
+    let api = serve(OPEN, rate(1, 3)).await;
     let mut statuses = Vec::new();
     for _ in 0..3 {
         statuses.push(api.get("/v1/identity").await.0);
@@ -20,7 +20,7 @@ async fn a_client_above_the_rate_limit_is_told_to_wait() {
 #[tokio::test]
 async fn behind_a_trusted_proxy_each_client_has_limits_of_its_own() {
     let proxies = Arc::new(["127.0.0.0/8".parse().unwrap()]);
-    let api = serve(Loop::default(), OPEN, RateLimit { proxies, ..rate(1, 1) }).await;
+    let api = serve(OPEN, RateLimit { proxies, ..rate(1, 1) }).await;
     let ask = async |client: &str| {
         let headers = [("x-forwarded-for", client)];
         http::send(api.address, Method::GET, "/v1/identity", &headers, "").await.status
@@ -32,7 +32,7 @@ async fn behind_a_trusted_proxy_each_client_has_limits_of_its_own() {
 
 #[tokio::test]
 async fn a_client_without_a_trusted_proxy_cannot_choose_its_address() {
-    let api = serve(Loop::default(), OPEN, rate(1, 1)).await;
+    let api = serve(OPEN, rate(1, 1)).await;
     let ask = async |client: &str| {
         let headers = [("x-forwarded-for", client)];
         http::send(api.address, Method::GET, "/v1/identity", &headers, "").await.status

@@ -15,7 +15,7 @@ fn path(route: &Description) -> String {
 
 #[tokio::test]
 async fn each_route_asks_for_the_role_that_the_description_names() {
-    let api = serve(Loop::default(), tokens(), often()).await;
+    let api = serve(tokens(), often()).await;
     for route in routes::all() {
         let method = route.method.clone();
         let ask = async |token| api.send(method.clone(), &path(&route), token, "").await;
@@ -48,8 +48,9 @@ async fn each_route_asks_for_the_role_that_the_description_names() {
 
 #[tokio::test]
 async fn routes_that_only_the_socket_offers_answer_as_described() {
-    let api = serve(Loop::default(), Access::Socket, often()).await;
-    let folder = json!({ "folder": "/var/lib/igra/monday" });
+    let api = serve(Access::Socket, often()).await;
+    let disk = tempfile::tempdir().unwrap();
+    let folder = json!({ "folder": disk.path().join("monday") });
     let copied = api.send(Method::POST, "/v1/store/backup", None, &folder.to_string()).await;
     assert_eq!((copied.status, copied.json()), (StatusCode::OK, folder));
     let compacts = api.send(Method::POST, "/v1/store/compact", None, "{}").await;
@@ -68,7 +69,7 @@ async fn the_description_is_served_and_is_the_file_in_the_reference() {
 
 #[tokio::test]
 async fn each_query_parameter_has_the_type_and_the_bounds_that_its_route_enforces() {
-    let (member, api) = (Member::new(), api(Loop::default(), OPEN));
+    let (member, api) = (Member::new(), api(OPEN).await);
     let served =
         serve_api(Api { handle: api.handle.clone().with_ledger(&member.ledger), ..api }, often()).await;
     let (document, mut checked) = (document(), 0);

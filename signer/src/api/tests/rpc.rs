@@ -6,8 +6,8 @@ use crate::ledger::tests::member::Member;
 #[tokio::test]
 async fn each_call_of_a_batch_gets_its_own_answer() {
     let batch = json!([
-        call("signing_event.submit", event("a", json!(5))),
-        call("signing_event.submit", json!([event("b", json!(5_000))])),
+        call("signing_event.submit", event("a", json!(5 * KAS))),
+        call("signing_event.submit", json!([event("b", json!(5_000 * KAS))])),
         call("signing_event.submit", json!({})),
         call("pay", json!({})),
         7,
@@ -24,12 +24,12 @@ async fn each_call_of_a_batch_gets_its_own_answer() {
 async fn a_notification_is_carried_out_and_not_answered() {
     let api = open().await;
     let notification =
-        json!([{"jsonrpc": "2.0", "method": "signing_event.submit", "params": event("a", json!(5))}]);
+        json!([{"jsonrpc": "2.0", "method": "signing_event.submit", "params": event("a", json!(5 * KAS))}]);
 
     let answer = http::send(api.address, Method::POST, "/rpc", &[], &notification.to_string()).await;
 
     assert_eq!(answer.status, StatusCode::NO_CONTENT);
-    assert_eq!(api.post(event("a", json!(5)).to_string()).await.0, StatusCode::OK);
+    assert_eq!(api.post(event("a", json!(5 * KAS)).to_string()).await.0, StatusCode::OK);
 }
 
 #[tokio::test]
@@ -46,7 +46,7 @@ async fn a_full_batch_with_long_memos_is_accepted_and_a_longer_or_broken_one_is_
 
 #[tokio::test]
 async fn a_relayer_learns_the_validators_but_reads_no_events() {
-    let api = serve(Loop::default(), tokens(), often()).await;
+    let api = serve(tokens(), often()).await;
     let example: Value = include_str!("../../../../docs/examples/warp.json").parse().unwrap();
     let batch = json!([
         call("hyperlane.validators_and_threshold", json!({"message": example["hyperlane"]["message"]})),
@@ -68,7 +68,7 @@ async fn a_relayer_learns_the_validators_but_reads_no_events() {
 
 #[tokio::test]
 async fn a_relayer_may_ask_for_a_proof_and_an_unknown_message_has_none() {
-    let (member, api) = (Member::new(), api(Loop::default(), tokens()));
+    let (member, api) = (Member::new(), api(tokens()).await);
     let served =
         serve_api(Api { handle: api.handle.clone().with_ledger(&member.ledger), ..api }, often()).await;
 

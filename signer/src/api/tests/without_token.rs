@@ -7,7 +7,7 @@ use super::*;
 
 #[tokio::test]
 async fn only_a_signed_request_of_a_source_that_allows_it_needs_no_token() {
-    let api = serve(Loop::default(), tokens(), often()).await;
+    let api = serve(tokens(), often()).await;
     for (body, status) in [
         (with("source", json!("desk")), StatusCode::FORBIDDEN),
         (signed("office"), StatusCode::FORBIDDEN),
@@ -16,7 +16,7 @@ async fn only_a_signed_request_of_a_source_that_allows_it_needs_no_token() {
         // Without signatures, only an identical request reveals the state.
         (with("source", json!("git")), StatusCode::OK),
         (with("deadline", json!(7)).replace("desk", "git"), StatusCode::BAD_REQUEST),
-        (with("source", json!("git")).replace(":5,", ":6,"), StatusCode::BAD_REQUEST),
+        (with("source", json!("git")).replace(":500000000,", ":600000000,"), StatusCode::BAD_REQUEST),
     ] {
         assert_eq!(api.send(Method::POST, "/v1/signed-requests", None, &body).await.status, status, "{body}");
     }
@@ -24,7 +24,7 @@ async fn only_a_signed_request_of_a_source_that_allows_it_needs_no_token() {
 
 #[tokio::test]
 async fn a_state_query_stores_nothing_and_shows_only_the_same_request_of_a_source_without_tokens() {
-    let api = serve(Loop::default(), tokens(), often()).await;
+    let api = serve(tokens(), often()).await;
     let post = async |path, body: &str| api.send(Method::POST, path, None, body).await.status;
     let look = async |body: &str| post("/v1/signed-requests/state", body).await;
     assert_eq!(look(&signed("office")).await, StatusCode::FORBIDDEN);
@@ -35,7 +35,10 @@ async fn a_state_query_stores_nothing_and_shows_only_the_same_request_of_a_sourc
     assert_eq!(post("/v1/signed-requests", &signed("git")).await, StatusCode::OK);
 
     assert_eq!(look(&signed("git")).await, StatusCode::OK);
-    assert_eq!(look(&with("source", json!("git")).replace(":5,", ":6,")).await, StatusCode::CONFLICT);
+    assert_eq!(
+        look(&with("source", json!("git")).replace(":500000000,", ":600000000,")).await,
+        StatusCode::CONFLICT
+    );
 }
 
 fn signed(source: &str) -> String {

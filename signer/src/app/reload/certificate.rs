@@ -3,15 +3,17 @@
 
 use std::{error::Error, time::Duration};
 
+use igra_api::CheckStatus;
 use igra_config::TlsConfig;
 use igra_core::UnixSeconds;
+use igra_status::{Finding, check::CERTIFICATE};
 use tokio::{sync::watch, time::sleep};
 use zeroize::Zeroizing;
 
 use crate::{
     api::server::tls::{Certificate, CertificateReceiver},
-    date::{time, utc_now},
-    health::{CheckSlot, CheckStatus},
+    date::utc_now,
+    health::Reports,
     log::in_one_line,
     metrics::{ErrorKind, Metrics, WatchedFile},
     watched_file::FileWatcher,
@@ -23,15 +25,15 @@ pub(crate) struct CertificateWatch {
     chain: FileWatcher,
     key: FileWatcher,
     newest: watch::Sender<Option<Certificate>>,
-    concern: CheckSlot,
+    reports: Reports,
     metrics: Metrics,
 }
 
 impl CertificateWatch {
-    pub(crate) fn open(files: &TlsConfig, concern: CheckSlot, metrics: Metrics) -> Self {
+    pub(crate) fn open(files: &TlsConfig, reports: Reports, metrics: Metrics) -> Self {
         let (chain, key) =
             (FileWatcher::unread(&files.certificate_file), FileWatcher::unread(&files.key_file));
-        let mut watch = Self { chain, key, newest: watch::channel(None).0, concern, metrics };
+        let mut watch = Self { chain, key, newest: watch::channel(None).0, reports, metrics };
         watch.reload();
         watch
     }
@@ -43,7 +45,8 @@ impl CertificateWatch {
     /// Reloads the certificate for new connections. While the files are not valid, the last good one stays in use.
     pub(crate) async fn run(mut self) {
         loop {
-            let is_good = self.concern.get().is_some_and(|(status, _)| status == CheckStatus::Pass);
+            let is_good =
+                self.reports.get(CERTIFICATE).is_some_and(|check| check.status == CheckStatus::Pass);
             tokio::select! {
                 _ = self.chain.next() => {}
                 key = self.key.next() => drop(Zeroizing::new(key)),
@@ -59,21 +62,22 @@ impl CertificateWatch {
         match read {
             Ok(certificate) => {
                 self.metrics.process.certificate_ends(certificate.ends);
-                self.concern.set(Some(verdict(certificate.ends, utc_now())));
+                match expired(certificate.ends) {
+                    Some(at) => _ = self.reports.set(Finding::CertificateExpired { at }),
+                    None => self.reports.pass(CERTIFICATE, "loaded from the configured files"),
+                }
                 self.newest.send_replace(Some(certificate));
                 tracing::info!("loaded the TLS certificate");
             }
             Err(error) => {
-                let (status, result) = match *self.newest.borrow() {
-                    Some(_) => {
-                        (CheckStatus::Warn, "the new certificate is refused, and the last good one is in use")
-                    }
-                    None => (CheckStatus::Fail, "the API is closed, because its certificate cannot be used"),
+                let cause = in_one_line(&*error);
+                let finding = match *self.newest.borrow() {
+                    Some(_) => Finding::CertificateRefused { cause },
+                    None => Finding::CertificateUnusable { cause },
                 };
-                let error = in_one_line(&*error);
-                tracing::error!(error, "{result}");
+                tracing::error!("{finding}");
                 self.metrics.error(ErrorKind::Config);
-                self.concern.set(Some((status, format!("{result}: {error}"))));
+                self.reports.set(finding);
             }
         }
     }
@@ -87,18 +91,11 @@ impl CertificateWatch {
 /// Waits until the certificate in use has expired. It polls, because the clock may be set meanwhile.
 async fn expiry(newest: CertificateReceiver) {
     let ends = newest.borrow().as_ref().and_then(|certificate| certificate.ends);
-    while verdict(ends, utc_now()).0 == CheckStatus::Pass {
+    while expired(ends).is_none() {
         sleep(EXPIRY_EVERY).await;
     }
 }
 
-/// An expired certificate is only a warning, because the member still signs, and `igra` still reaches it.
-fn verdict(ends: Option<u64>, now: UnixSeconds) -> (CheckStatus, String) {
-    match ends.filter(|ends| *ends < now.0) {
-        None => (CheckStatus::Pass, "loaded from the configured files".to_owned()),
-        Some(ends) => {
-            let ends = time(UnixSeconds(ends));
-            (CheckStatus::Warn, format!("expired at {ends}, so applications cannot connect: renew it"))
-        }
-    }
+fn expired(ends: Option<u64>) -> Option<UnixSeconds> {
+    ends.map(UnixSeconds).filter(|ends| *ends < utc_now())
 }

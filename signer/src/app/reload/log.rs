@@ -14,8 +14,7 @@ use crate::{
 };
 
 /// The log of this process, and the file with its settings.
-pub struct WatchedLog {
-    /// The running log, whose level and format are updated.
+pub(crate) struct WatchedLog {
     pub log: Log,
     /// The configuration file. If it names a separate file for the log settings, that one is watched instead.
     pub file: PathBuf,

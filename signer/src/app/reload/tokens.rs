@@ -3,12 +3,13 @@
 
 use std::path::Path;
 
-use igra_config::{ConfigError, TokensFile, health::TOKENS_REFUSED};
+use igra_config::{ConfigError, TokensFile};
+use igra_status::{Finding, check::TOKENS};
 use tokio::sync::watch;
 
 use crate::{
     api::Tokens,
-    health::{CheckSlot, CheckStatus},
+    health::{IN_FORCE, Reports},
     log::in_one_line,
     metrics::{ErrorKind, Metrics, WatchedFile},
     watched_file::FileWatcher,
@@ -18,14 +19,14 @@ pub(crate) struct TokensWatch {
     file: FileWatcher,
     member: String,
     newest: watch::Sender<Option<Tokens>>,
-    concern: CheckSlot,
+    reports: Reports,
     metrics: Metrics,
 }
 
 impl TokensWatch {
-    pub(crate) fn open(file: &Path, member: &str, concern: CheckSlot, metrics: Metrics) -> Self {
+    pub(crate) fn open(file: &Path, member: &str, reports: Reports, metrics: Metrics) -> Self {
         let (file, newest) = (FileWatcher::unread(file), watch::channel(None).0);
-        let mut watch = Self { file, member: member.to_owned(), newest, concern, metrics };
+        let mut watch = Self { file, member: member.to_owned(), newest, reports, metrics };
         let content = watch.file.read();
         watch.reload(content);
         watch
@@ -46,37 +47,30 @@ impl TokensWatch {
     fn reload(&self, content: Result<Vec<u8>, ConfigError>) {
         match content.and_then(|content| TokensFile::parse(self.file.file(), &content)) {
             Ok(file) => {
-                let in_clear = plain_text_warning(&file);
-                if let Some(in_clear) = &in_clear {
-                    tracing::warn!("{in_clear}");
-                }
                 self.metrics.process.refused(WatchedFile::Tokens, false);
                 self.newest.send_replace(Some(Tokens::new(&file, &self.member)));
-                self.concern.set(in_clear.map(|in_clear| (CheckStatus::Warn, in_clear)));
+                match Vec::from_iter(file.in_clear().map(str::to_owned)) {
+                    names if names.is_empty() => self.reports.pass(TOKENS, IN_FORCE),
+                    names => {
+                        let finding = Finding::TokensInClear { names };
+                        tracing::warn!("{finding}");
+                        self.reports.set(finding);
+                    }
+                }
                 tracing::info!(count = file.tokens.len(), "loaded the tokens file");
             }
             Err(error) => {
-                // A failed check makes the pod unready, so clients go to other members. This member still signs.
-                let (status, result) = match *self.newest.borrow() {
-                    Some(_) => (CheckStatus::Warn, TOKENS_REFUSED),
-                    None => (CheckStatus::Fail, "the API is closed, because its tokens cannot be read"),
+                let cause = in_one_line(&error);
+                let finding = match *self.newest.borrow() {
+                    Some(_) => Finding::TokensRefused { cause },
+                    None => Finding::TokensUnreadable { cause },
                 };
-                let error = in_one_line(&error);
-                tracing::error!(error, "{result}");
+                tracing::error!("{finding}");
                 // The metric is updated before the health check, so that whoever sees the message also finds the count.
                 self.metrics.error(ErrorKind::Config);
                 self.metrics.process.refused(WatchedFile::Tokens, true);
-                self.concern.set(Some((status, format!("{result}: {error}"))));
+                self.reports.set(finding);
             }
         }
     }
-}
-
-fn plain_text_warning(file: &TokensFile) -> Option<String> {
-    let names: Vec<&str> = file.in_clear().collect();
-    let names = (!names.is_empty()).then(|| names.join(", "))?;
-    Some(format!(
-        "the tokens of {names} are in plain text, so they do not give the role admin: `igra-signer token --existing` \
-         prints the hash to write in their place"
-    ))
 }

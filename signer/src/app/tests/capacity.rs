@@ -35,7 +35,7 @@ async fn a_signer_whose_disk_is_nearly_full_accepts_no_new_requests_and_says_so(
         let (_, health) = ask(admin, "GET /health/ready", "").await.unwrap();
         let storage = &health["failing"][0];
         assert_eq!((&storage["name"], &storage["details"]["error"]), (&json!("storage"), &json!(full.1)));
-        assert!(storage["message"].as_str().unwrap().starts_with("0.5 of 10.0 GiB are free"), "{storage}");
+        assert_eq!(storage["details"]["finding"]["code"], "disk_nearly_full");
 
         disk.set(ROOMY);
         assert_eq!(submit("new", 500_000_000).await.0, 202);

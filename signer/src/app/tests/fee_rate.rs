@@ -24,7 +24,11 @@ async fn health_and_log_warn_while_the_fee_rate_is_above_the_limit() {
 
     let high = check().await.unwrap();
     assert_eq!(high["status"], "warn");
-    assert_eq!(high["details"], json!({"networkSompiPerGram": 7_654, "maxSompiPerGram": 1_000}));
+    assert_eq!(high["details"]["finding"]["code"], "fee_rate_high");
+    assert_eq!(
+        [&high["details"]["networkSompiPerGram"], &high["details"]["maxSompiPerGram"]],
+        [7_654, 1_000]
+    );
     assert_eq!(log.text().matches("\"network_sompi_per_gram\":7654").count(), 1);
 
     show_rate(&mut started.signer, 1_000);

@@ -5,7 +5,7 @@ use igra_api::routes::Priority;
 use igra_events::{ProvenEvent, Submission};
 
 use super::*;
-use crate::handle::{OPEN_PAYMENTS, request::Request};
+use crate::runtime::handle::{OPEN_PAYMENTS, QUEUE, Request};
 
 #[tokio::test]
 async fn payments_and_a_halt_succeed_while_reads_are_refused() {
@@ -57,15 +57,12 @@ async fn the_main_loop_handles_a_halt_first_then_payments_and_still_some_reads()
 
     let taken = started.arrivals.next(&mut VecDeque::new(), Instant::now()).await;
 
-    let kinds = taken.iter().filter_map(|arrival| match arrival {
-        Arrival::Request(Request::Command { .. }) => Some(Priority::Halt),
-        Arrival::Request(Request::Submit { .. }) => Some(Priority::Payment),
-        Arrival::Request(_) => Some(Priority::Read),
-        Arrival::Input(_) | Arrival::Rules(_) => None,
-    });
-    let mut kinds: Vec<Priority> = kinds.collect();
-    kinds.dedup();
-    assert_eq!(kinds, [Priority::Halt, Priority::Payment, Priority::Read]);
+    let is_read = |arrival: &Arrival| matches!(arrival, Arrival::Request(Request::Read(_)));
+    let requests = Vec::from_iter(taken.into_iter().filter(|arrival| matches!(arrival, Arrival::Request(_))));
+    assert!(requests.is_sorted_by_key(is_read) && requests.last().is_some_and(is_read));
+    assert!(!is_read(&requests[1]), "a payment follows the halt");
+    started.signer.handle(requests.into_iter().next().unwrap(), &mut Turn::default());
+    assert!(started.signer.coordinator.halted().is_some());
     started.shutdown().await;
 }
 

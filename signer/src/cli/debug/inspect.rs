@@ -106,7 +106,6 @@ fn facts(event: &EventAnswer) -> String {
     ])
 }
 
-/// A table with one row for each signing record.
 pub(crate) fn signing_records_table(promises: &[PromiseView]) -> Table {
     let mut table = Table::new(["NUMBER", "TIME", "KIND", "AMOUNT", "SIGNED", "OUTCOME", "TRANSACTION"]);
     for promise in promises {

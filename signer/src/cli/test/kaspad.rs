@@ -4,7 +4,6 @@ use std::time::Duration;
 
 use futures::future::join_all;
 use igra_group::Network;
-use igra_tx::node::NO_FREE_CONNECTION;
 
 use super::{Finding, TestedMember};
 use crate::{
@@ -27,7 +26,7 @@ pub(super) fn test(candidate: &TestedMember) -> anyhow::Result<Vec<Finding>> {
         Ok(trial) => look(candidate, url, &trial),
         Err(error @ NodeError::TooManyUtxos { .. }) => vec![Finding::fail(url, "coins", error.to_string())],
         Err(error @ NodeError::Lagging { .. }) => vec![Finding::fail(url, "sync", error.to_string())],
-        Err(error) if error.to_string().contains(NO_FREE_CONNECTION) => {
+        Err(error) if error.is_node_full() => {
             vec![Finding::fail(url, "answers", error.to_string())]
         }
         Err(error) => {

@@ -5,7 +5,7 @@ mod stops;
 
 use std::{collections::BTreeMap, time::Duration};
 
-use igra_config::health::ChainRead;
+use igra_status::ChainRead;
 use serde::Serialize;
 
 use self::stops::StoredStops;

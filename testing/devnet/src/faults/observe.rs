@@ -3,7 +3,7 @@
 use std::{collections::BTreeMap, fmt, time::Duration};
 
 use futures::future::join_all;
-use igra_config::health::ChainRead;
+use igra_status::ChainRead;
 use serde_json::Value;
 
 use super::{
@@ -191,7 +191,7 @@ impl Health {
         Some(Self {
             failures: failed.map(|check| check["message"].to_string()).collect(),
             has_node: node["status"] != "fail",
-            read: node["message"].as_str().and_then(ChainRead::in_message),
+            read: serde_json::from_value(node["details"]["finding"]["read"].clone()).ok(),
             is_halted: fails("alarm"),
             is_quarantined: fails("quarantine"),
             daa_score: node["details"]["virtualDaa"].as_u64(),

@@ -2,11 +2,11 @@
 
 use std::time::{Duration, UNIX_EPOCH};
 
-use igra_config::health::ChainRead;
 use igra_core::{ChainUpdate, Input, UnixSeconds};
 use igra_devnet::{Distance, Node, NodeOptions};
 use igra_group::{Group, Predecessor};
 use igra_signer::chain::{Beginning, READ_BEFORE};
+use igra_status::ChainRead;
 use kaspa_consensus_core::Hash;
 
 use crate::{FUNDS, edge::Edge, genesis, owners::Owners};
@@ -50,12 +50,12 @@ async fn only_a_new_group_skips_to_its_birthday_and_the_others_read_in_long_page
     let page = edge.chain_update(|update| update.cursor != genesis()).await;
     let expected = Some(ChainRead::of(page.cursor_daa, page.virtual_daa));
     let health = edge.chain.health();
-    while ChainRead::in_message(&health.message()) != expected {
+    while ChainRead::among(health.finding().as_slice()) != expected {
         assert!(!health.get().is_ready(), "{expected:?} was never shown");
         tokio::time::sleep(Duration::from_millis(10)).await;
     }
     edge.ready().await;
-    assert_eq!(ChainRead::in_message(&health.message()), None);
+    assert_eq!(ChainRead::among(health.finding().as_slice()), None);
     edge.chain.shutdown().await;
     node.stop().await.unwrap();
 }

@@ -7,6 +7,8 @@ use igra_devnet::{Flow, Link, Node, NodeOptions};
 use kaspa_grpc_client::GrpcClient;
 use tokio::time::{sleep, timeout};
 
+use igra_signer::chain::NodeError;
+
 use crate::{
     FUNDS,
     edge::Edge,
@@ -53,7 +55,7 @@ async fn a_stalled_node_is_reported_and_left_for_a_spare_only_when_that_is_ahead
     edge.wallet_of(0).await;
 
     assert!(with_equal_spare.is_err() && node.state().await.unwrap().synced);
-    assert!(!stalled.is_ready() && stalled.message().contains("receives no new blocks"), "{stalled:?}");
+    assert!(!stalled.is_ready() && matches!(stalled.error, Some(NodeError::Lagging { .. })), "{stalled:?}");
     assert_eq!(edge.chain.health().get().endpoint, spare.rpc_url());
     stop(edge, [node, spare]).await;
 }
@@ -108,7 +110,7 @@ async fn an_edge_is_ready_only_if_the_node_has_a_connection_for_its_submissions(
 
     let mut edge = Edge::watch(&node, &owners, None);
     let began = Instant::now();
-    while !edge.chain.health().message().contains("--rpcmaxclients") {
+    while !edge.chain.health().get().error.is_some_and(|error| error.is_node_full()) {
         assert!(!edge.chain.health().get().is_ready() && began.elapsed() < NOTICES_WITHIN);
         sleep(Duration::from_millis(10)).await;
     }

@@ -6,6 +6,8 @@ use igra_core::{Input, SubmitOutcome};
 use igra_devnet::{Node, NodeOptions};
 use igra_signer::chain::{Beginning, BreakerSettings, Chain, ChainMetrics};
 
+use igra_signer::chain::NodeError;
+
 use crate::{
     FUNDS,
     edge::Edge,
@@ -41,7 +43,7 @@ async fn if_coins_cannot_be_read_the_last_ones_still_count() {
     follows(&node, &mut edge).await;
 
     let health = edge.chain.health().get();
-    assert!(health.is_ready() && health.message().contains("the index is being built"), "{health:?}");
+    assert!(health.is_ready() && health.coins_error.is_some(), "{health:?}");
     proxy.set(Mischief::None);
     edge.wallet_of(2).await;
     assert!(!edge.was_down);
@@ -77,10 +79,10 @@ async fn a_node_that_is_slower_than_the_timeout_is_followed_and_the_status_names
     edge.until(|input| matches!(input, Input::NodeDown)).await;
     proxy.met(2).await;
 
-    let status = edge.chain.health().message();
+    let error = edge.chain.health().get().error;
     assert!(
-        status.contains("did not respond to get_virtual_chain_from_block_v2 within 15000 ms"),
-        "{status}"
+        matches!(error, Some(NodeError::Silent { method: "get_virtual_chain_from_block_v2", limit, .. }) if limit.as_secs() == 15),
+        "{error:?}"
     );
     edge.chain_update(|update| update.cursor.to_string() == sink).await;
     proxy.set(Mischief::None);
@@ -106,8 +108,8 @@ async fn the_status_names_an_unreachable_node_also_while_its_breaker_is_open() {
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
 
-    let status = chain.health().message();
-    assert!(status.starts_with(&format!("could not reach Kaspa node {url}")), "{status}");
+    let error = chain.health().get().error;
+    assert!(matches!(&error, Some(NodeError::Unreachable { endpoint, .. }) if *endpoint == url), "{error:?}");
     chain.shutdown().await;
 }
 
@@ -154,7 +156,10 @@ async fn with_too_many_utxos_the_edge_says_so_and_follows_the_chain_until_the_li
         follows(&node, &mut edge).await;
 
         let health = edge.chain.health().get();
-        assert!(!health.is_ready() && health.message().contains("more than 1 UTXOs"), "{health:?}");
+        assert!(
+            !health.is_ready() && health.error == Some(NodeError::TooManyUtxos { most: 1 }),
+            "{health:?}"
+        );
         edge.chain.node().limit_utxos(1 + more);
         edge.wallet_of(1 + more).await;
         edge.ready().await;

@@ -68,7 +68,7 @@ async fn a_group_moves_to_another_one_which_pays_nothing_before_that_and_nothing
     old.change_policy(|policy| policy.successor = None).unwrap();
     let warns = async || {
         let health = old.signers[0].api.health().await.unwrap().body.to_string();
-        health.contains("deposits stay at the old address").then_some(()).ok_or(health)
+        health.contains("successor_dropped").then_some(()).ok_or(health)
     };
     world.eventually(warns).await;
     old.stop().await.unwrap();

@@ -140,7 +140,7 @@ async fn members_on_empty_stores_pay_nothing_under_an_old_policy() {
     world.until("old-rules", 0, |view| view["explanation"]["reason"] == "awaits_policy").await;
     let newest = ["policy", "confirm", "--reason", "asked anna", &hash(&world)];
     let refusal = world.fleet.signers[0].command(&newest).await.unwrap_err().to_string();
-    assert!(refusal.contains("this member has a different policy") && old_hash != newest[4], "{refusal}");
+    assert!(refusal.contains("nothing_to_do") && old_hash != newest[4], "{refusal}");
 
     for (member, signer) in world.fleet.signers.iter().enumerate() {
         fs::copy(path(&world, SIGNED_POLICY_FILE), signer.config_file.with_file_name(SIGNED_POLICY_FILE))
@@ -204,7 +204,7 @@ async fn what_owners_loosen_waits_across_a_restart_until_administrators_end_the_
     }
     world.paid_once(&[allowed_by_both]).await;
     let health = world.fleet.signers[1].api.health().await.unwrap().body.to_string();
-    assert!(health.contains("are held until its timelock ends"), "{health}");
+    assert!(health.contains(r#""code":"timelock""#), "{health}");
 
     for signer in &world.fleet.signers[..2] {
         signer
@@ -276,7 +276,7 @@ async fn is_refused_everywhere(world: &World, file: &str, cause: &str) {
     for signer in &world.fleet.signers {
         let says_why = async || {
             let health = signer.api.health().await.unwrap().body.to_string();
-            if health.contains("is refused") && health.contains(cause) { Ok(()) } else { Err(health) }
+            if health.contains("policy_refused") && health.contains(cause) { Ok(()) } else { Err(health) }
         };
         world.eventually(says_why).await;
     }

@@ -41,7 +41,7 @@ async fn two_restored_members_pay_nothing_twice_while_the_third_stays_down() {
     world
         .eventually(async || {
             let health = world.fleet.signers[0].api.health().await.unwrap().body.to_string();
-            if health.contains("holds every request") { Ok(()) } else { Err(health) }
+            if health.contains("lacks_history") { Ok(()) } else { Err(health) }
         })
         .await;
     for signer in [0, 1, 1] {

@@ -106,7 +106,7 @@ async fn a_quorum_that_lost_its_stores_does_not_pay_a_cancelled_request() {
         world.until_group(signer, needs_confirmation).await;
     }
     let health = world.fleet.signers[0].api.health().await.unwrap().body.to_string();
-    assert!(health.contains("run igra recover"), "{health}");
+    assert!(health.contains(r#""missing":"confirmation""#), "{health}");
     for signer in [0, 1] {
         world.forbid(&[signer], &World::key("two"), "a mistake").await;
         world.confirm_records(signer).await;

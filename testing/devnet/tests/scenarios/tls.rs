@@ -17,7 +17,7 @@ async fn a_renewed_certificate_is_served_without_a_restart_and_a_broken_one_is_n
     let tls = TlsConfig { certificate_file: "../tls.crt".into(), key_file: "../tls.key".into() };
     world.fleet.signers[0].change_config(|config| config.api.tls = Some(tls)).unwrap();
     world.fleet.start_signers().unwrap();
-    await_check(&world, "the API is closed").await;
+    await_check(&world, "certificate_unusable").await;
     world.shell("cp first.crt tls.crt; cp first.key tls.key").await;
     world.ready().await;
     world.fund(&[FUNDS]).await;
@@ -38,10 +38,10 @@ async fn a_renewed_certificate_is_served_without_a_restart_and_a_broken_one_is_n
     assert_eq!(world.fleet.signers[0].api.group().await.unwrap().body["member"], "alpha");
 
     world.shell("cp second.crt tls.crt").await;
-    await_check(&world, "do not match").await;
+    await_check(&world, "certificate_refused").await;
     world.shell(&trusting("first")).await;
     world.shell("cp second.key tls.key").await;
-    await_check(&world, "loaded from the configured files").await;
+    await_check(&world, "\"pass\"").await;
     world.shell(&trusting("second")).await;
     let end =
         world.shell("date +%s -d \"$(openssl x509 -in second.crt -noout -enddate | cut -d= -f2)\"").await;
@@ -58,17 +58,17 @@ async fn a_renewed_certificate_is_served_without_a_restart_and_a_broken_one_is_n
 
     let signing = "openssl x509 -in second.crt -key second.key -days 0 -out expired.crt";
     world.shell(&format!("{signing}; cp expired.crt tls.crt")).await;
-    await_check(&world, "expired at").await;
+    await_check(&world, "certificate_expired").await;
     assert!(world.fleet.signers[0].api.is_ready().await);
     world.stop().await;
 }
 
-async fn await_check(world: &World, words: &str) {
+async fn await_check(world: &World, code: &str) {
     let says = async || {
         let health = world.fleet.signers[0].api.health().await.map(|answer| answer.body).unwrap_or_default();
         let check =
             health["checks"].as_array().into_iter().flatten().find(|check| check["name"] == "certificate");
-        if check.is_some_and(|check| check.to_string().contains(words)) {
+        if check.is_some_and(|check| check.to_string().contains(code)) {
             Ok(())
         } else {
             Err(health.to_string())

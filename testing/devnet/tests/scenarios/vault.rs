@@ -80,7 +80,7 @@ async fn a_refused_member_changes_nothing_and_starts_once_its_role_is_fixed() {
     bind("another");
     let warns = async || {
         let login = check(&world, 0, "vault-login").await;
-        if login["message"].to_string().contains("Vault refused the login") {
+        if login["details"]["finding"]["code"] == "vault_login_fails" {
             Ok(())
         } else {
             Err(login.to_string())

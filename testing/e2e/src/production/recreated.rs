@@ -60,8 +60,8 @@ async fn play(shell: &Shell<'_>, payee: &str) -> Result<String> {
     let ask =
         "kubectl exec -n fund fund-alpha-0 -- igra-signer quarantine status --output json | tr -d ' \\n'";
     prints(shell, ask, &[r#"{"missing":"confirmation"}"#]).await?;
-    let messages = "kubectl get signergroup fund -n fund -o 'jsonpath={.status.members[*].message}'";
-    prints(shell, messages, &["igra recover"]).await?;
+    let findings = "kubectl get signergroup fund -n fund -o 'jsonpath={.status.members[*].findings}'";
+    prints(shell, findings, &["quarantined", "confirmation"]).await?;
     recover(shell).await?;
     shell.has_coins(payee, 1).await?;
 
@@ -79,16 +79,17 @@ async fn play(shell: &Shell<'_>, payee: &str) -> Result<String> {
     Ok("the freeze, the cancel and the timelock came back, and the group pays again".to_owned())
 }
 
-async fn change_policy(shell: &Shell<'_>, change: impl FnOnce(&mut Value)) -> Result<()> {
+pub(super) async fn change_policy(shell: &Shell<'_>, change: impl FnOnce(&mut Value)) -> Result<()> {
     shell.run("cp production/policy.yaml old.yaml").await?;
     shell.edit("production/policy.yaml", change)?;
     // The annotation makes the kubelet deliver the policy at once.
+    let group = shell.group;
     shell
-        .run(
+        .run(&format!(
             "for owner in anna bo; do igra policy sign production/policy.yaml --old old.yaml --key $owner.key --yes; done
-             kubectl apply -k production; sleep 2; kubectl annotate pods --all -n fund --overwrite policy=$(date +%s)
-             kubectl wait grouppolicy fund -n fund --for=condition=Programmed --timeout 3m",
-        )
+             kubectl apply -k production; sleep 2; kubectl annotate pods --all -n {group} --overwrite policy=$(date +%s)
+             kubectl wait grouppolicy {group} -n {group} --for=condition=Programmed --timeout 3m"
+        ))
         .await
         .map(drop)
 }

@@ -79,6 +79,7 @@ pub const ALL: &[Scenario] = scenarios! {
     RECOVERY, [Node, S3], "a halt survives the revert of all volumes" => production::reverted::pays_nothing_after_a_halt;
     RECOVERY, [Node, S3], "a new user's group is safe" => production::new_user::is_safe_with_the_fewest_flags;
     RECOVERY, [Node, S3], "everyday tasks take few commands" => production::everyday::tasks_take_few_commands;
+    RECOVERY, [Node, S3], "each situation has its true status" => production::situations::each_has_its_true_status;
     RECOVERY, [Node, S3, Vault], "plain manifests and a locked bucket" => plain::comes_back_from_a_locked_bucket;
     PLATFORM, [Node], "three key holders share a cluster" => key_holders::each_keeps_one_key;
     BENCHMARK, [Node, S3], "a million payments are saved and given back" => recovery::a_million_payments_stream;

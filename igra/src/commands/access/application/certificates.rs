@@ -5,11 +5,12 @@ use std::{fs, path::Path};
 use anyhow::{Context, Result, ensure};
 use igra_config::text;
 use rustls::{
-    RootCertStore,
-    client::{verify_server_cert_signed_by_trust_anchor, verify_server_name},
-    pki_types::{CertificateDer, ServerName, UnixTime, pem::PemObject},
+    client::verify_server_name,
+    pki_types::{CertificateDer, ServerName, pem::PemObject},
     server::ParsedCertificate,
 };
+
+use crate::keys::trusted_ca::Trusted;
 
 pub fn read(file: &Path) -> Result<String> {
     let content = fs::read(file).with_context(|| format!("could not read {}", file.display()))?;
@@ -27,12 +28,8 @@ pub fn authority_for(certificate: &str, ca: Option<String>, hosts: &[String]) ->
         let is_listed = verify_server_name(&parsed, &ServerName::try_from(host.as_str())?).is_ok();
         ensure!(is_listed, "add the name {host} to it, or pass the application's URLs with --url");
     }
-    let mut itself = RootCertStore::empty();
-    itself.add(leaf.clone())?;
-    #[expect(deprecated, reason = "the tree has no other library for TLS")]
-    let algorithms = rustls::crypto::ring::default_provider().signature_verification_algorithms.all;
     let is_self_signed =
-        verify_server_cert_signed_by_trust_anchor(&parsed, &itself, &[], UnixTime::now(), algorithms).is_ok();
+        Trusted { ca: certificate.to_owned(), hosts: Vec::new() }.verify(certificate).is_ok();
     let ca = ca.or(is_self_signed.then(|| certificate.to_owned()));
     ca.context("it comes without its CA: pass that with --ca")
 }

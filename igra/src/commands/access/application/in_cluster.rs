@@ -12,7 +12,11 @@ use super::{Application, certificates, finish, only_source, stage};
 use crate::{
     cluster::Cluster,
     connect::hosts,
-    keys::{Tokens, access_request::token_entry},
+    keys::{
+        Tokens,
+        access_request::token_entry,
+        trusted_ca::{self, Trusted},
+    },
     payments::rules::Rules,
     policy::change::Change,
     terminal::Progress,
@@ -54,15 +58,22 @@ impl Application {
         let change = self.change_of_policy(&connection, name)?;
         let unfinished = stage(&connection)?;
         tokens.file.add(&entry(&connection.token))?;
+        let trusted = connection.ca.clone().map(|ca| Trusted { ca, hosts: self.pod_hosts(group) });
+        trusted_ca::note(&mut tokens, name, trusted)?;
         tokens.write().await?;
         finish(unfinished, &connection, name, change)
     }
 
-    async fn authority_in_secret(&self, cluster: &Cluster, group: &SignerGroup) -> Result<Option<String>> {
+    /// Those of the members for which `--url` names no other way.
+    fn pod_hosts(&self, group: &SignerGroup) -> Vec<String> {
         let local = group.spec.members.iter().filter(|member| member.local.is_some());
         let by_default =
             local.filter(|member| self.url.iter().all(|it| it.name.as_ref() != Some(&member.name)));
-        let hosts = Vec::from_iter(by_default.map(|member| hosts::of_member(group, &member.name)));
+        by_default.map(|member| hosts::of_member(group, &member.name)).collect()
+    }
+
+    async fn authority_in_secret(&self, cluster: &Cluster, group: &SignerGroup) -> Result<Option<String>> {
+        let hosts = self.pod_hosts(group);
         // Other URLs may lead to a proxy with its own certificate.
         let Some(secret) = group.spec.api.tls_secret_ref.as_ref().filter(|_| !hosts.is_empty()) else {
             return Ok(None);

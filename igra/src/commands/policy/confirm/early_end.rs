@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use igra_api::EventAnswer;
+use igra_api::{EventPage, EventQuery, routes};
 use igra_config::{SignedPolicy, text::plural};
 use igra_core::DenialCode;
 
@@ -16,19 +17,15 @@ use crate::{
 pub const QUESTION: &str =
     "Is this the owners' newest policy, and do you end its timelock now and release these payments?";
 
-/// Of each member. The output of a command in a pod is limited.
-const MAX_LISTED: usize = 2_000;
-
 /// Asks through the pods, because the administrator may have no token. A member that does not respond only gets a warning,
 /// because ending the timelock may be what lets it work again.
 pub async fn show(signed: &SignedPolicy, pods: &[PodExec], progress: &Progress) {
-    let (limit, mut held) = (MAX_LISTED.to_string(), BTreeMap::new());
+    let mut held = BTreeMap::new();
     for pod in pods {
-        let arguments = ["debug", "list-sessions", "--state", "held", "--limit", limit.as_str()];
-        match pod.json::<Vec<EventAnswer>>(&arguments).await {
-            Ok(events) => {
-                if events.len() >= MAX_LISTED {
-                    progress.warn(format!("{} may hold more payments than are listed", pod.member));
+        match pod.call(routes::EVENTS, &EventQuery::held(None)).await {
+            Ok(EventPage { events, next, .. }) => {
+                if next.is_some() {
+                    progress.warn(format!("{} holds more payments than are listed", pod.member));
                 }
                 let releasable = events.into_iter().filter(|event| {
                     is_held_by(event, &[DenialCode::Baseline, DenialCode::AwaitsApprovers, DenialCode::Wait])

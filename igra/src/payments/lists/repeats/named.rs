@@ -9,8 +9,8 @@ use std::collections::{BTreeMap, HashMap};
 use anyhow::Result;
 use igra_api::{EventAnswer, EventQuery, FeedItem, FeedItemKind, FeedQuery, ProvisionalQuery, routes};
 use igra_core::SessionState;
-use igra_events::list::is_derived_id;
 use igra_group::Sompi;
+use igra_lists::is_derived_id;
 use igra_tx::EventKey;
 
 use super::other_ids::{FROM_NAME, RECENT_SECONDS, problem};

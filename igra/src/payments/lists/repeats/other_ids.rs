@@ -5,7 +5,8 @@ use std::collections::HashMap;
 
 use anyhow::Result;
 use igra_core::SessionState;
-use igra_events::{event_key, list::is_derived_id};
+use igra_events::event_key;
+use igra_lists::is_derived_id;
 use igra_scripts::reserve::DAA_PER_SECOND;
 
 use crate::payments::{
@@ -75,8 +76,8 @@ pub(super) fn problem(ListPayment { line, request, .. }: &ListPayment, old: &str
 
 #[cfg(test)]
 pub(super) mod tests {
-    use igra_events::list::{self, Options};
     use igra_group::Network;
+    use igra_lists::{self as list, Options};
 
     use super::*;
     use crate::payments::lists::results::tests::resume;

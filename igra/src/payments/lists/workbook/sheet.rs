@@ -4,7 +4,7 @@ use std::{io::Cursor, iter::repeat_n};
 
 use anyhow::{Context, Result, ensure};
 use calamine::{DataRef, Style, Xlsx};
-use igra_events::list::{
+use igra_lists::{
     Choice, Columns, ListError, MAX_BYTES, MAX_LINES, check_title, has_address, is_amount_name, is_payment,
 };
 

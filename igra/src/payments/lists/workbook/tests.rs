@@ -2,8 +2,8 @@
 
 use std::io::Write;
 
-use igra_events::list::{self, DecimalMark, Options};
 use igra_group::Network;
+use igra_lists::{self as list, DecimalMark, Options};
 use rust_xlsxwriter::{Format, Workbook, Worksheet, XlsxError};
 use zip::{ZipWriter, write::SimpleFileOptions};
 

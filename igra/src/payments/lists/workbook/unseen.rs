@@ -4,7 +4,7 @@ use std::{collections::HashSet, ops::RangeInclusive};
 
 use anyhow::{Result, bail};
 use calamine::Style;
-use igra_events::list::table::column_letters;
+use igra_lists::table::column_letters;
 use quick_xml::events::{BytesStart, Event};
 
 use super::xml::{attribute, position};

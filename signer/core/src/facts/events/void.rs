@@ -14,7 +14,6 @@ use crate::{
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum VoidReason {
-    /// The request is cancelled at this member.
     Cancelled,
     DeadlinePassed,
     /// The verifier no longer accepts the request's evidence, such as its signatures.

@@ -11,7 +11,6 @@ use crate::prelude::*;
 pub struct Move<'a, T> {
     /// DAA score of the chain block that accepted it. It grows with each block of the chain.
     pub daa_score: u64,
-    /// The UTXOs that it spends.
     pub spends: &'a [Outpoint],
     /// The tags in its payload.
     pub tags: &'a BTreeSet<T>,
@@ -32,7 +31,6 @@ pub struct FinalCoin {
 /// The chain data at final depth from which a quarantined signer decides whether it may leave.
 #[derive(Clone, Copy, Debug)]
 pub struct Scan<'a, T> {
-    /// The group's UTXOs.
     pub coins: &'a BTreeMap<Outpoint, FinalCoin>,
     /// The transactions at final depth that spent them.
     pub moves: &'a Moves<'a, T>,
@@ -42,7 +40,6 @@ pub struct Scan<'a, T> {
     pub gapless: bool,
 }
 
-/// Why a signer must stay in quarantine.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum Stays {
     /// A forgotten signature could still spend these UTXOs.

@@ -71,7 +71,6 @@ pub(crate) struct Chain {
     /// The sum that can be spent now, and (`in_flight`) how much of it signed transactions spend. Computed on demand.
     available: Option<Sompi>,
     pub in_flight: Option<Sompi>,
-    /// The predecessor's UTXOs.
     pub predecessor: BTreeMap<Outpoint, Coin>,
     /// A reorganisation happened since the last wallet update.
     moved_back: bool,

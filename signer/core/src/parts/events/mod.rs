@@ -65,7 +65,6 @@ pub(crate) struct Events {
     pub recent: Recent,
 }
 
-/// The state of an event at this signer.
 #[expect(clippy::large_enum_variant, reason = "it is matched at once, and never kept")]
 pub(crate) enum Stage<'a> {
     Unknown,

@@ -21,7 +21,6 @@ pub(crate) struct Session {
     pub payable_since: Option<UnixSeconds>,
     /// The kinds of draft errors that were logged. Each is logged once.
     pub logged_faults: BTreeSet<&'static str>,
-    /// The last verdict of the policy.
     pub verdict: Option<Verdict>,
     /// This signer's own objections to the payment: a cancel, invalid evidence, or a conflicting payment.
     pub objection: Objection,

@@ -20,7 +20,6 @@ const MAX_NAMES_SENT: usize = 256;
 /// The policy, with the past payments and source names that its rules need.
 #[readonly::make]
 pub(crate) struct PolicyInForce {
-    /// The newest rules.
     pub rules: Policy,
     pub digest: PolicyDigest,
     /// The previous policy. Only a member whose owners have set a timelock keeps one.

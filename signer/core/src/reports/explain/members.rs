@@ -24,7 +24,6 @@ enum Obstacle {
     OtherConfiguration,
     OtherPolicy,
     OtherPayment,
-    /// The member refused the proposal, for this reason.
     Refuses(String),
     /// The member has not responded, and no reason is known.
     Silent,

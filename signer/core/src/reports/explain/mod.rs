@@ -24,10 +24,7 @@ impl Explanation {
         let case = PaymentContext { event, group, now: Some(now) };
         let explanation = case.explain();
         match case.lagging_nodes() {
-            Some(lag) => {
-                let text = format!("{}; note that {lag}.", explanation.text.trim_end_matches('.'));
-                Self { text, ..explanation }
-            }
+            Some(lag) => Self { text: format!("{} Note that {lag}.", explanation.text), ..explanation },
             None => explanation,
         }
     }
@@ -340,7 +337,7 @@ impl PaymentContext<'_> {
     }
 
     fn cancelled(&self, by: &str) -> Explanation {
-        let (me, quorum) = (self.me(), self.group.quorum);
+        let quorum = self.group.quorum;
         let is_approved = !self.event.approvals.is_empty() && self.event.kind != Some(ProposalKind::Void);
         // This member does not know how many other members have stored the cancel.
         let next = match (quorum, is_approved) {
@@ -361,10 +358,7 @@ impl PaymentContext<'_> {
             }
             false => "",
         };
-        Explanation::new(
-            Reason::Cancelled,
-            format!("The request was cancelled at {me} {by}, and {next}{doubt}."),
-        )
+        Explanation::new(Reason::Cancelled, format!("The request was cancelled {by}, and {next}{doubt}."))
     }
 
     /// Explains an allowed payment, which usually lacks funds or members' approvals.

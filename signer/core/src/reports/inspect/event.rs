@@ -18,7 +18,6 @@ pub struct EventRecords {
 /// A row of the database as text.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct StoredRow {
-    /// The name of the row's column family.
     pub family: String,
     /// The key in hex.
     pub key: String,
@@ -51,7 +50,6 @@ impl EventRecords {
 }
 
 impl StoredRow {
-    /// Turns the bytes of a row into text.
     pub fn of(family: Family, key: &[u8], value: &[u8]) -> Self {
         Self { family: family.name().to_owned(), key: hex::encode(key), value: hex::encode(value) }
     }

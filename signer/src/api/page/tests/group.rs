@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use igra_config::{ApiSource, PolicyFile, SourceRule};
 use igra_core::{
-    AcceptedBlock, AcceptedTransaction, BlockId, BudgetView, ChainUpdate, Coordinator, Effect, Explanation,
-    Input, Millis, Now, Overview, Policy, Records, SessionView, SourceName, SourceRules, Step, StoreWarnings,
+    AcceptedBlock, AcceptedTransaction, BlockId, ChainUpdate, Coordinator, Effect, Explanation, Input,
+    Millis, Now, Overview, Policy, Records, SessionView, SourceName, SourceRules, Step, StoreWarnings,
     SubmitOutcome, Timing, To, UnixSeconds, Volume, VolumeScope, VolumeWindow, WalletUpdate,
     messages::{Header, sign_message},
 };
@@ -18,12 +18,12 @@ use super::disk::TestDisk;
 use crate::{
     date::utc_now,
     events::Verifier,
-    handle::request::RuleNames,
     keys::{
         SigningKey, TransportKey,
         test_keys::{address, ed25519_key, group, schnorr_key},
     },
     ledger::StoredVia,
+    runtime::handle::Reading,
 };
 
 const TIMING: Timing = Timing {
@@ -134,9 +134,9 @@ impl Trio {
         Some((view, explanation))
     }
 
-    pub(super) fn budgets(&self) -> (Vec<BudgetView>, RuleNames) {
-        let names = ["a day", "a day's invoices"].map(str::to_owned);
-        (self.signers[&ME].coordinator.budgets(self.now.utc), names.into())
+    pub(super) fn reading(&self) -> Reading<'_> {
+        let rule_names = ["a day", "a day's invoices"].map(str::to_owned).into();
+        Reading { coordinator: &self.signers[&ME].coordinator, now: self.now, rule_names }
     }
 
     /// Pays the group, and adds blocks until it can spend the UTXO.

@@ -40,7 +40,11 @@ async fn the_page_shows_the_reserve_its_refills_and_a_lock() {
     }
     assert!(section(&page, "deposits").contains("from the reserve"));
     assert!(
-        page.contains("Something needs attention") && page.contains("only the owners can take"),
+        page.contains("Something needs attention")
+            && page.contains(
+                &igra_status::Finding::ReserveLocked { amount: igra_group::Sompi::from_kas("700").unwrap() }
+                    .to_string()
+            ),
         "{page}"
     );
 }

@@ -9,7 +9,7 @@ use super::{
     Amount, Columns, DecimalMark, Line, Options, address, amount, column_names, encoding, head::Head, ids,
     quoted, table::Row, units,
 };
-use crate::Request;
+use igra_events::Request;
 
 pub(super) struct Reader<'a> {
     columns: Columns,

@@ -1,5 +1,6 @@
 //! Reads a list of payments in CSV, as programs and spreadsheets write it. If a file is ambiguous, the reader names
 //! both meanings and rejects it.
+#![warn(unreachable_pub)]
 
 mod address;
 mod amount;
@@ -35,7 +36,7 @@ pub use self::{
     units::check_title,
 };
 use self::{head::Head, ids::Candidates, overview::Overview, reader::Reader};
-use crate::{
+use igra_events::{
     Request,
     quote::{quoted, shortened},
 };

@@ -3,7 +3,7 @@
 use serde_json::Value;
 
 /// Flux removes each field that Git lacks if the name of its manager begins with `kubectl`. The API server gives the writes
-/// of this program the same name, which it takes from the `User-Agent`.
+/// of `igra` the same name, which it takes from the `User-Agent`.
 const MANAGER: &str = "--field-manager=igra";
 
 /// No field manager protects a field that Git sets. A message says this before a command of [`patch`].

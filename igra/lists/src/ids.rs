@@ -12,7 +12,7 @@ use super::{
     labels::{flag_value, label},
     table::Row,
 };
-use crate::limits::ID_BYTES;
+use igra_events::limits::ID_BYTES;
 
 /// The number of payments that are sampled to find the columns with distinct values.
 const SAMPLE: usize = 256;

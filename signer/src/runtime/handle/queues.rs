@@ -85,13 +85,11 @@ impl Queues {
 
 #[cfg(test)]
 mod tests {
-    use tokio::sync::oneshot;
-
     use super::*;
 
     fn send(senders: &Senders, priority: Priority, requests: usize) {
         for _ in 0..requests {
-            senders[priority as usize].try_send(Request::Group { answer: oneshot::channel().0 }).unwrap();
+            senders[priority as usize].try_send(Request::Read(Box::new(|_| Box::new(|| ())))).unwrap();
         }
     }
 

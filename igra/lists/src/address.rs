@@ -1,8 +1,8 @@
 //! Finds the addresses in a list.
 
 use super::words::is_among;
-pub use crate::request::address::address;
-pub(super) use crate::request::address::plain;
+pub use igra_events::address::address;
+pub(super) use igra_events::address::plain;
 
 /// An address has at least this many characters after its prefix.
 pub(super) const SHORTEST_PAYLOAD: usize = 61;
