@@ -6,16 +6,15 @@ use std::{
     time::{Duration, Instant},
 };
 
-use igra_core::{
-    AcceptedBlock, AcceptedTransaction, BlockId, ChainUpdate, Effect, Input, MessageKind, Policy,
-};
-use igra_group::{MemberIndex, Network, SOMPI_PER_KAS as KAS, Sompi};
-use igra_tx::{Coin, EventKey, FeeLimits, Outpoint, Proposal, Script, TransactionId};
+use igra_core::{AcceptedBlock, AcceptedTransaction, BlockId, ChainUpdate, Effect, Input, MessageKind};
+use igra_group::{Network, SOMPI_PER_KAS as KAS, Sompi};
+use igra_harness::{Harness, Keyed, chain};
+use igra_tx::{Coin, EventKey, Outpoint, Script, TransactionId};
 
 use crate::{
-    core::{moved, policy},
-    kit::{Keyed, event},
-    pair::{Pair, wallet},
+    core::moved,
+    kit::event,
+    pair::{self, APPROVER, PROPOSER},
     timing::report,
 };
 
@@ -58,14 +57,12 @@ fn run(deposits: u64) -> Times {
     let oldest = moved(0).virtual_daa - 30_000;
     let pile = Vec::from_iter((0..deposits).map(|at| coin(POOL + at, DEPOSIT, oldest + at / 10)));
     let pool = (0..POOL).map(|at| coin(at, Sompi(10_000 * KAS), 1));
-    let mut coins = Vec::from_iter(pool.chain(pile.iter().cloned()));
-    coins.sort_by_key(|coin| coin.outpoint);
 
-    let mut pair = Pair::begin(keyed, &Policy { fee: FeeLimits::default(), ..policy() }, &coins);
+    let mut pair = pair::begin(keyed, pool.chain(pile.iter().cloned()));
     for page in pile.chunks(1_000) {
         let update = ChainUpdate { added: page.chunks(10).map(depositing).collect(), ..moved(0) };
-        pair.coming.extend([0, 1].map(|member| (member, Input::Chain(update.clone()))));
-        pair.settle(|_, _, _| {});
+        pair.tell_all(&Input::Chain(update));
+        pair.deliver(|_, _, _| {});
     }
     let mut times = Times::default();
     for number in 0..PAYMENTS {
@@ -73,11 +70,11 @@ fn run(deposits: u64) -> Times {
     }
     for _ in 0..READS {
         let start = Instant::now();
-        black_box(pair.coordinators[0].overview());
+        black_box(pair.member(PROPOSER).overview());
         times.showing.push(start.elapsed());
-        pair.coming.push_back((0, wallet(&coins)));
+        pair.tell(PROPOSER, Input::Wallet(pair.chain.wallet()));
         let mut spent = Duration::ZERO;
-        pair.settle(|_, _, took| spent += took);
+        pair.deliver(|_, _, took| spent += took);
         times.reading.push(spent);
     }
     times
@@ -88,61 +85,36 @@ fn depositing(coins: &[Coin]) -> AcceptedBlock {
     let origin =
         |coin: &Coin| TransactionId::from_bytes(coin.outpoint.transaction.as_bytes().map(|byte| !byte));
     let deposit = |coin: &Coin| AcceptedTransaction {
-        id: coin.outpoint.transaction,
         spends: vec![Outpoint { transaction: origin(coin), index: 0 }],
-        pays: vec![(0, coin.amount)],
-        outputs: Vec::new(),
-        payload: Vec::new(),
-        by_group: false,
-        by_predecessor: false,
-        signers: Vec::new(),
-        body: Vec::new(),
+        ..chain::deposit(coin.outpoint.transaction, coin.amount)
     };
     let block = BlockId::from_bytes(*coins[0].outpoint.transaction.as_bytes());
     AcceptedBlock { block, daa_score: coins[0].daa_score, transactions: coins.iter().map(deposit).collect() }
 }
 
 /// Makes one payment, until a block has accepted it.
-fn pay(pair: &mut Pair, number: u64, times: &mut Times) {
+fn pay(pair: &mut Harness, number: u64, times: &mut Times) {
     // Longer than the pause between two batches.
     pair.now.monotonic.0 += 200;
-    pair.coming.extend([1, 0].map(|member| (member, Input::Event(event(number)))));
+    for member in [APPROVER, PROPOSER] {
+        pair.tell(member, Input::Event(event(number)));
+    }
     let mut spent = Duration::ZERO;
-    pair.settle(|member, step, took| {
+    pair.deliver(|member, step, took| {
         let proposes = |effect: &Effect| matches!(effect, Effect::Send { kind: MessageKind::Propose, .. });
         if step.effects.iter().any(proposes) {
             times.proposing.push(took);
         } else if step.effects.iter().any(|effect| matches!(effect, Effect::Sign { .. })) {
             times.approving.push(took);
         }
-        spent += if member == 0 { took } else { Duration::ZERO };
+        spent += if member == PROPOSER { took } else { Duration::ZERO };
     });
-    let proposal = std::mem::take(&mut pair.signed).pop().expect("two of three have signed it");
-    let (accepted, start) = (accepted_in(number, &proposal), Instant::now());
-    pair.coordinators[0].handle(pair.now, Input::Chain(accepted.clone()));
-    times.accepting.push(start.elapsed());
-    times.paying.push(spent + start.elapsed());
-    pair.coordinators[1].handle(pair.now, Input::Chain(accepted));
-}
-
-/// The next block, which accepts this proposal's transaction.
-fn accepted_in(number: u64, proposal: &Proposal) -> ChainUpdate {
-    let id = proposal.transaction_id();
-    let accepted = AcceptedTransaction {
-        id,
-        spends: proposal.inputs.iter().map(|coin| coin.outpoint).collect(),
-        pays: (0..).zip(&proposal.outputs).skip(1).map(|(index, change)| (index, change.amount)).collect(),
-        outputs: proposal.outputs.clone(),
-        payload: proposal.payload.clone(),
-        by_group: true,
-        by_predecessor: false,
-        signers: vec![MemberIndex(0), MemberIndex(1)],
-        body: Vec::new(),
-    };
-    let update = moved(number + 1);
-    let block = BlockId::from_bytes(*id.as_bytes());
-    let added = vec![AcceptedBlock { block, daa_score: update.cursor_daa, transactions: vec![accepted] }];
-    ChainUpdate { added, ..update }
+    assert_eq!(pair.chain.mempool.len(), 1, "two of three have signed it");
+    let (block, mut accepting) = (pair.chain.mine(), Duration::ZERO);
+    pair.show_chain(Some(block));
+    pair.deliver(|member, _, took| accepting += if member == PROPOSER { took } else { Duration::ZERO });
+    times.accepting.push(accepting);
+    times.paying.push(spent + accepting);
 }
 
 fn compare(name: &str, mut piled: Vec<Duration>, mut floor: Vec<Duration>) {

@@ -3,14 +3,14 @@
 use std::{fs, time::Instant};
 
 use igra_core::{
-    BatchRules, BlockId, ChainUpdate, Coordinator, Input, InternalRules, Millis, Now, Policy, Records,
-    SourceName, SourceRules, StoreWarnings, Timing, UnixSeconds, WalletUpdate,
+    BatchRules, ChainUpdate, Coordinator, Input, InternalRules, Millis, Now, Policy, Records, SourceName,
+    SourceRules, Timing, UnixSeconds,
 };
 use igra_group::{MemberIndex, Sompi};
-use igra_tx::FeeRate;
+use igra_harness::{Harness, Keyed, chain};
 
 use crate::{
-    kit::{Keyed, LIMITS, event, recipient},
+    kit::{LIMITS, event, recipient, view},
     timing::{bench, report},
 };
 
@@ -25,20 +25,19 @@ pub const PATIENT: Timing = Timing {
 };
 
 pub fn benches() {
-    let keyed = Keyed::new(2, 3);
     let mut now = Now { monotonic: Millis(1), utc: UnixSeconds(1_000) };
-    let mut empty = signer(&keyed, now);
+    let mut empty = signer(now);
     bench("handle a tick, no sessions", || {
         now.monotonic.0 += 1;
         empty.handle(now, Input::Tick)
     });
-    many_sessions(&keyed);
+    many_sessions();
 }
 
 /// Measures inputs that change the coordinator, so none of them can be repeated.
-fn many_sessions(keyed: &Keyed) {
+fn many_sessions() {
     let mut now = Now { monotonic: Millis(1), utc: UnixSeconds(1_000) };
-    let mut coordinator = signer(keyed, now);
+    let mut coordinator = signer(now);
     let before = resident_kib();
     for number in 0..SESSIONS {
         coordinator.handle(now, Input::Event(event(number)));
@@ -68,32 +67,18 @@ fn many_sessions(keyed: &Keyed) {
 
 /// A move of the chain in which nothing concerns the group.
 pub fn moved(number: u64) -> ChainUpdate {
-    ChainUpdate {
-        removed: Vec::new(),
-        added: Vec::new(),
-        cursor: BlockId::from_bytes([1; 32]),
-        cursor_daa: 10_000_000 + number,
-        virtual_daa: 10_000_000 + number,
-        restarted: false,
-        gapless: true,
-        since_birthday: true,
-    }
+    chain::reached(10_000_000 + number)
 }
 
 /// A signer whose turn it is not to propose, so that each input is handled by itself.
-fn signer(keyed: &Keyed, now: Now) -> Coordinator {
-    let (group, me) = (keyed.group.clone(), MemberIndex(1));
-    let (mut coordinator, _) =
-        Coordinator::restore(group, me, policy(), PATIENT, Records::default(), StoreWarnings::default(), now);
-    // The group begins without coins, or its empty store would count as one that forgot something.
-    let wallet = |coins| {
-        let (virtual_daa, fee_rate) = (10_000_000, FeeRate::new(100));
-        Input::Wallet(WalletUpdate { virtual_daa, coins, predecessor: Vec::new(), fee_rate, synced: true })
-    };
-    coordinator.handle(now, Input::Chain(moved(0)));
-    coordinator.handle(now, wallet(Vec::new()));
-    coordinator.handle(now, wallet(keyed.view(100).coins.into_values().collect()));
-    coordinator
+fn signer(now: Now) -> Coordinator {
+    let (mut alone, me) = (Harness::new(Keyed::new(2, 3), (), now), MemberIndex(1));
+    alone.start(me, policy(), PATIENT, Records::default());
+    alone.meet();
+    alone.chain.coins = view(&alone.keyed.group, 100).coins;
+    alone.show_wallet();
+    alone.deliver(|_, _, _| {});
+    alone.members.remove(&me).expect("it was started")
 }
 
 pub fn policy() -> Policy {

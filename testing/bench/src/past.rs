@@ -2,7 +2,6 @@
 //! verdict.
 
 use std::{
-    collections::BTreeMap,
     env,
     path::Path,
     process::Command,
@@ -11,17 +10,17 @@ use std::{
 };
 
 use igra_core::{
-    AcceptedBlock, AcceptedTransaction, BatchRules, BlockId, ChainUpdate, Coordinator, Effect, Input, Intake,
-    Millis, Now, Policy, PolicySignature, Records, Row, Step, StoreWarnings, UnixSeconds, Volume,
-    VolumeScope, VolumeWindow, WalletUpdate,
+    BatchRules, Input, Intake, Millis, Now, Policy, PolicySignature, Records, Row, UnixSeconds, Volume,
+    VolumeScope, VolumeWindow,
 };
 use igra_group::{Digest, MemberIndex, Period, Sompi};
+use igra_harness::{Edges, Harness, Keyed};
 use igra_signer::store::{Identity, Store};
-use igra_tx::{Coin, FeeRate, Outpoint, Proposal, Script, TransactionId};
+use igra_tx::{Coin, Outpoint, Script, TransactionId};
 
 use crate::{
     core::{PATIENT, policy, resident_kib},
-    kit::{Keyed, event},
+    kit::event,
     timing::{bench, report},
 };
 
@@ -51,17 +50,20 @@ pub fn benches() {
 /// Pays a million events, one transaction after another, in a group of one.
 pub fn pay_into(folder: &Path) {
     let mut life = Life::begin(folder, Now { monotonic: Millis(1), utc: UnixSeconds(BEGIN) });
-    life.chain(Vec::new());
-    life.wallet();
+    life.alone.meet();
     // With a single coin, each payment would wait for the change of the one before.
     for index in 0..COINS {
         let outpoint = Outpoint { transaction: TransactionId::from_bytes([7; 32]), index };
-        let coin = life.home_coin(outpoint, Sompi(PAYMENTS * igra_group::SOMPI_PER_KAS));
-        life.coins.insert(coin.outpoint, coin);
+        let (amount, script) =
+            (Sompi(PAYMENTS * igra_group::SOMPI_PER_KAS), Script::of_wallet(life.alone.keyed.group.wallet()));
+        life.alone
+            .chain
+            .coins
+            .insert(outpoint, Coin { outpoint, amount, script, daa_score: 1, coinbase: false });
     }
-    life.wallet();
+    life.alone.show_wallet();
     for number in 0..PAYMENTS {
-        life.now.utc = UnixSeconds(BEGIN + number / EACH_SECOND);
+        life.alone.now.utc = UnixSeconds(BEGIN + number / EACH_SECOND);
         life.take(Input::Event(event(number)));
         if (number + 1) % IN_ONE == 0 {
             life.write();
@@ -77,18 +79,19 @@ fn measure(folder: &Path) {
     println!("after {PAYMENTS} payments: ready after {} ms, {held} KiB more resident", ready.as_millis());
     let mut times: Vec<Duration> = Vec::new();
     for number in PAYMENTS..PAYMENTS + MEASURED {
-        life.now.monotonic.0 += 1;
-        let (input, start) = (Input::Event(event(number)), Instant::now());
-        let step = life.coordinator.handle(life.now, input);
+        life.alone.now.monotonic.0 += 1;
+        let (now, input, start) = (life.alone.now, Input::Event(event(number)), Instant::now());
+        let step = life.alone.member(ME).handle(now, input);
         times.push(start.elapsed());
         assert_eq!(step.ignored, None);
-        life.rows.extend(step.writes);
+        life.alone.edges.0.extend(step.writes);
         life.write();
     }
     report(&format!("handle a new event, {PAYMENTS} ended"), times);
     let ended = (0..MEASURED).map(|number| {
-        let (input, start) = (Input::Event(event(number * PAYMENTS / MEASURED)), Instant::now());
-        let step = life.coordinator.handle(life.now, input);
+        let (now, input, start) =
+            (life.alone.now, Input::Event(event(number * PAYMENTS / MEASURED)), Instant::now());
+        let step = life.alone.member(ME).handle(now, input);
         let took = start.elapsed();
         assert_eq!(step.ignored, Some(igra_core::Ignored::FinalEvent));
         took
@@ -119,14 +122,16 @@ fn verdicts(life: &mut Life) {
             delay: Period::from_seconds(3_600),
             rules: Some(Policy { volumes, ..policy() }),
         });
-        life.chain(Vec::new());
-        life.wallet();
+        life.alone.meet();
         life.take(Input::ConfirmPolicy { hash, ends_delay: false, reason: String::new() });
-        let signed = life.coordinator.view().signed_policy.expect("it has owners");
+        let signed = life.alone.members[&ME].view().signed_policy.expect("it has owners");
         assert_eq!((signed.confirmed, signed.delayed_until.is_some()), (true, serial == 2));
-        assert!(life.coordinator.budgets(life.now.utc)[0].used.0 >= PAYMENTS * igra_group::SOMPI_PER_KAS);
+        assert!(
+            life.alone.members[&ME].budgets(life.alone.now.utc)[0].used.0
+                >= PAYMENTS * igra_group::SOMPI_PER_KAS
+        );
         let event = event(2 * PAYMENTS);
-        bench(name, || assert_eq!(life.coordinator.intake(&event, life.now), Intake::New));
+        bench(name, || assert_eq!(life.alone.members[&ME].intake(&event, life.alone.now), Intake::New));
     }
 }
 
@@ -136,111 +141,55 @@ fn batched() -> Policy {
     Policy { volumes, batch: BatchRules { most: IN_ONE as u8, wait: Millis(1_000_000) }, ..policy() }
 }
 
-/// The only member of a group, with its store and a chain that accepts every transaction.
+/// The only member of a group, with its store.
 struct Life {
-    keyed: Keyed,
-    coordinator: Coordinator,
+    alone: Harness<Unwritten>,
     store: Store,
     runtime: tokio::runtime::Runtime,
-    now: Now,
-    daa: u64,
-    coins: BTreeMap<Outpoint, Coin>,
-    rows: Vec<Row>,
+}
+
+struct Unwritten(Vec<Row>);
+
+impl Edges for Unwritten {
+    fn commit(&mut self, _: MemberIndex, rows: Vec<Row>) -> bool {
+        self.0.extend(rows);
+        false
+    }
 }
 
 impl Life {
     fn begin(folder: &Path, now: Now) -> Self {
-        let keyed = Keyed::new(1, 1);
-        let identity = Identity::of(&keyed.group, ME, None).expect("the group has one member");
+        let mut alone = Harness::new(Keyed::new(1, 1), Unwritten(Vec::new()), now);
+        let identity = Identity::of(&alone.keyed.group, ME, None).expect("the group has one member");
         let store = Store::open(folder, &identity).expect("a folder of its own can be written");
-        let records = Records::load(Arc::new(store.clone())).expect("it wrote this itself");
-        let group = keyed.group.clone();
-        let (coordinator, step) =
-            Coordinator::restore(group, ME, batched(), PATIENT, records, StoreWarnings::default(), now);
+        alone.start(
+            ME,
+            batched(),
+            PATIENT,
+            Records::load(Arc::new(store.clone())).expect("it wrote this itself"),
+        );
         let runtime = tokio::runtime::Builder::new_current_thread().build().expect("a runtime needs nothing");
-        let (coins, daa) = (BTreeMap::new(), 10_000_000);
-        Self { keyed, coordinator, store, runtime, now, daa, coins, rows: step.writes }
+        Self { alone, store, runtime }
     }
 
     /// Takes one input and all that follows from it, until the transaction is final.
     fn take(&mut self, input: Input) {
-        self.now.monotonic.0 += 1;
-        let Step { writes, effects, .. } = self.coordinator.handle(self.now, input);
-        self.rows.extend(writes);
-        for effect in effects {
-            match effect {
-                Effect::Sign { proposal } => self.take(Input::Signed(self.keyed.sign(&proposal, ME.0))),
-                Effect::Submit { transaction, .. } => self.accept(&transaction.proposal),
-                Effect::Draw => self.take(Input::Drawn([9; 32])),
-                Effect::Send { .. }
-                | Effect::Relay { .. }
-                | Effect::Verify { .. }
-                | Effect::SubmitRaw { .. }
-                | Effect::Note(_) => {}
-            }
+        let alone = &mut self.alone;
+        alone.now.monotonic.0 += 1;
+        alone.tell(ME, input);
+        alone.deliver(|_, _, _| {});
+        while !alone.chain.mempool.is_empty() {
+            let block = alone.chain.mine();
+            alone.show_chain(Some(block));
+            alone.chain.tip += alone.keyed.group.depths().final_ + 1;
+            alone.meet();
+            alone.deliver(|_, _, _| {});
         }
-    }
-
-    fn accept(&mut self, proposal: &Proposal) {
-        let (id, home) = (proposal.transaction_id(), Script::of_wallet(self.keyed.group.wallet()));
-        let change = proposal.outputs.iter().zip(0..).filter(|(output, _)| output.script == home);
-        let pays: Vec<(u32, Sompi)> = change.map(|(output, index)| (index, output.amount)).collect();
-        for coin in &proposal.inputs {
-            self.coins.remove(&coin.outpoint);
-        }
-        for (index, amount) in &pays {
-            let coin = self.home_coin(Outpoint { transaction: id, index: *index }, *amount);
-            self.coins.insert(coin.outpoint, coin);
-        }
-        let accepted = AcceptedTransaction {
-            id,
-            spends: proposal.inputs.iter().map(|coin| coin.outpoint).collect(),
-            pays,
-            outputs: proposal.outputs.clone(),
-            payload: proposal.payload.clone(),
-            by_group: true,
-            by_predecessor: false,
-            signers: vec![ME],
-            body: Vec::new(),
-        };
-        let block = BlockId::from_bytes(*id.as_bytes());
-        self.chain(vec![AcceptedBlock { block, daa_score: self.daa, transactions: vec![accepted] }]);
-        self.daa += self.keyed.group.depths().final_ + 1;
-        self.chain(Vec::new());
-        self.wallet();
-    }
-
-    fn home_coin(&self, outpoint: Outpoint, amount: Sompi) -> Coin {
-        let script = Script::of_wallet(self.keyed.group.wallet());
-        Coin { outpoint, amount, script, daa_score: 1, coinbase: false }
-    }
-
-    fn chain(&mut self, added: Vec<AcceptedBlock>) {
-        self.take(Input::Chain(ChainUpdate {
-            removed: Vec::new(),
-            added,
-            cursor: BlockId::from_bytes([1; 32]),
-            cursor_daa: self.daa,
-            virtual_daa: self.daa,
-            restarted: false,
-            gapless: true,
-            since_birthday: true,
-        }));
-    }
-
-    fn wallet(&mut self) {
-        self.take(Input::Wallet(WalletUpdate {
-            virtual_daa: self.daa,
-            coins: self.coins.values().cloned().collect(),
-            predecessor: Vec::new(),
-            fee_rate: FeeRate::new(100),
-            synced: true,
-        }));
     }
 
     fn write(&mut self) {
-        let rows = std::mem::take(&mut self.rows);
+        let rows = std::mem::take(&mut self.alone.edges.0);
         self.runtime.block_on(self.store.commit(rows)).expect("the disk has room");
-        self.coordinator.committed();
+        self.alone.member(ME).committed();
     }
 }

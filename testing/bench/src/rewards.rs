@@ -3,14 +3,15 @@
 
 use std::{collections::BTreeSet, time::Duration};
 
-use igra_core::{Input, Policy, VerifiedEvent};
+use igra_core::{Input, VerifiedEvent};
 use igra_group::{SOMPI_PER_KAS as KAS, Sompi};
-use igra_tx::{Coin, EventKey, FeeLimits};
+use igra_harness::{Harness, Keyed};
+use igra_tx::{Coin, EventKey};
 
 use crate::{
-    core::{moved, policy},
-    kit::{Keyed, event, payment},
-    pair::{Pair, wallet},
+    core::moved,
+    kit::{event, payment, view},
+    pair::{self, APPROVER, PROPOSER},
 };
 
 const REWARDS: usize = 1_500;
@@ -47,36 +48,34 @@ pub fn benches() {
 fn run(rewards: usize, amount: u64) -> (Busy, usize) {
     let keyed = Keyed::new(2, 3);
     let reward = |coin| Coin { amount: REWARD, coinbase: true, ..coin };
-    let coins: Vec<Coin> = keyed.view(rewards).coins.into_values().map(reward).collect();
-    let mut pair = Pair::begin(keyed, &Policy { fee: FeeLimits::default(), ..policy() }, &coins);
+    let coins = view(&keyed.group, rewards).coins.into_values().map(reward);
+    let mut pair = pair::begin(keyed, coins);
     let mut busy = Busy::default();
     let asked =
         (0..PAYMENTS).map(|number| VerifiedEvent { payment: payment(number, amount), ..event(number) });
     busy.taking = give(&mut pair, asked.map(Input::Event), &mut busy.longest);
     for block in 1..=BLOCKS {
         pair.now.monotonic.0 += 100;
-        busy.following += give(&mut pair, [Input::Chain(moved(block)), wallet(&coins)], &mut busy.longest);
+        let inputs = [Input::Chain(moved(block)), Input::Wallet(pair.chain.wallet())];
+        busy.following += give(&mut pair, inputs, &mut busy.longest);
     }
-    let paid: BTreeSet<&EventKey> = pair.signed.iter().flat_map(|proposal| &proposal.events).collect();
+    let paid: BTreeSet<&EventKey> =
+        pair.chain.mempool.values().flat_map(|proposal| &proposal.events).collect();
     (busy, paid.len())
 }
 
 /// Gives both members these inputs, and the ticks that they ask for. Returns how long the proposer was busy.
-fn give(pair: &mut Pair, inputs: impl IntoIterator<Item = Input>, longest: &mut Duration) -> Duration {
+fn give(pair: &mut Harness, inputs: impl IntoIterator<Item = Input>, longest: &mut Duration) -> Duration {
     let mut busy = Duration::ZERO;
-    pair.coming.extend(inputs.into_iter().flat_map(|input| [(1, input.clone()), (0, input)]));
-    while !pair.coming.is_empty() {
-        pair.settle(|member, _, took| {
-            if member == 0 {
-                (busy, *longest) = (busy + took, took.max(*longest));
-            }
-        });
-        let is_due = |member: &usize| {
-            pair.coordinators[*member].next_deadline().is_some_and(|at| at <= pair.now.monotonic)
-        };
-        let due: Vec<usize> = (0..2).filter(is_due).collect();
-        pair.coming.extend(due.into_iter().map(|member| (member, Input::Tick)));
+    for input in inputs {
+        pair.tell(APPROVER, input.clone());
+        pair.tell(PROPOSER, input);
     }
+    pair.settle(|member, _, took| {
+        if member == PROPOSER {
+            (busy, *longest) = (busy + took, took.max(*longest));
+        }
+    });
     busy
 }
 

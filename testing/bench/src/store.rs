@@ -4,9 +4,10 @@ use std::{fs::File, io::Write};
 
 use igra_core::{Family, Journal, Row};
 use igra_group::{MemberIndex, tagged_hash};
+use igra_harness::Keyed;
 use igra_signer::store::{Identity, Store};
 
-use crate::{kit::Keyed, timing::bench};
+use crate::timing::bench;
 
 /// About as much as an approval with its partial, its proposal and its audit entry.
 const ROWS: u64 = 8;

@@ -4,10 +4,11 @@
 use std::hint::black_box;
 
 use igra_core::messages::MAX_ENVELOPE_BYTES;
+use igra_harness::Keyed;
 use igra_tx::{Draft, Proposal, Purpose, Terms};
 
 use crate::{
-    kit::{Keyed, LIMITS, payment},
+    kit::{self, LIMITS, payment},
     timing::bench,
 };
 
@@ -27,8 +28,8 @@ pub fn benches() {
 }
 
 fn one_size(keyed: &Keyed, name: &str, inputs: usize) {
-    let view = keyed.view(inputs);
-    let (payment, proposal) = keyed.proposal(&view);
+    let view = kit::view(&keyed.group, inputs);
+    let (payment, proposal) = kit::proposal(&keyed.group, &view);
     let (payments, group) = ([payment], &keyed.group);
     let draft = Draft::new(Purpose::Pay(&payments), &LIMITS);
     bench(&format!("draft, {name}"), || igra_tx::draft(group, &view, &draft).expect("the coins are enough"));
@@ -41,8 +42,8 @@ fn one_size(keyed: &Keyed, name: &str, inputs: usize) {
         igra_tx::check(group, &view, &proposal, &terms).expect("a draft passes")
     });
     bench(&format!("sighashes, {name}"), || igra_tx::sighashes(group, &proposal));
-    bench(&format!("sign, {name}"), || keyed.sign(&proposal, 0));
-    let partials = keyed.enough_partials(&proposal);
+    bench(&format!("sign, {name}"), || keyed.sign(&proposal, igra_group::MemberIndex(0)));
+    let partials = kit::enough_partials(keyed, &proposal);
     bench(&format!("verify m partials, {name}"), || {
         for partial in partials.values() {
             igra_tx::verify_partial(group, &proposal, partial).expect("a member made it");

@@ -115,8 +115,10 @@ fn unannounced(output: &str, moved: &[String]) -> Vec<String> {
                 && moved.iter().any(|name| place.contains(&format!("::{name}, previously")))
         };
         let places = places.lines().take_while(|line| !line.trim().is_empty());
-        let is_removed = |place: &str| REMOVED.iter().any(|name| place.contains(&format!("{name}, previously")));
-        let places = places.filter(|place| !ANNOUNCED.contains(&lint) && !is_moved(place) && !is_removed(place));
+        let is_removed =
+            |place: &str| REMOVED.iter().any(|name| place.contains(&format!("{name}, previously")));
+        let places =
+            places.filter(|place| !ANNOUNCED.contains(&lint) && !is_moved(place) && !is_removed(place));
         found.extend(places.map(|place| format!("{lint}: {}", place.trim())));
     }
     found

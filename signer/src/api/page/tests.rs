@@ -46,7 +46,7 @@ struct ServedPage {
 }
 
 async fn serve(trio: Trio, access: Access) -> ServedPage {
-    let ledger = trio.disk.ledger.clone();
+    let ledger = trio.disk().ledger.clone();
     serve_with(trio, &ledger, access).await
 }
 
@@ -126,7 +126,7 @@ fn busy() -> Trio {
     trio.pass(35);
     trio.ask("payroll", 7, "1999.99", "");
     trio.pass(5);
-    trio.is_silent = true;
+    trio.set_silent(true);
     trio.ask("payroll", 8, "640", "Lunch for the people who look after the signers");
     trio
 }
@@ -217,7 +217,7 @@ async fn all_payments_that_wait_are_counted_and_a_stuck_one_comes_before_held_on
     trio.ask("invoices", 2, "119000", "Rent");
     trio.mine();
     (0..70).for_each(|_| trio.ask("invoices", 3, "2000", "Invoice"));
-    trio.is_silent = true;
+    trio.set_silent(true);
     trio.ask("payroll", 4, "5", "Lunch");
     trio.pass(11 * 60);
 

@@ -7,6 +7,7 @@ use igra_core::{
     Records, StoreWarnings, Timing, UnixSeconds, WalletUpdate,
 };
 use igra_group::{Depths, MemberIndex, Network, Sompi};
+use igra_harness::chain::{block_at, deposit, reached};
 use igra_tx::{Coin, EventKey, FeeRate, Outpoint, Output, ProposalKind, Script, TransactionId, payload};
 use tempfile::TempDir;
 
@@ -197,15 +198,12 @@ impl FakeChain {
         self.made += 1;
         let own = (0..).zip(&outputs).filter(|(_, output)| output.script == home());
         AcceptedTransaction {
-            id: TransactionId::from_bytes([self.made; 32]),
             spends: Vec::from_iter(coin),
             pays: own.map(|(index, output)| (index, output.amount)).collect(),
             outputs: if coin.is_some() { outputs } else { Vec::new() },
             payload,
             by_group: coin.is_some(),
-            by_predecessor: false,
-            signers: Vec::new(),
-            body: Vec::new(),
+            ..deposit(TransactionId::from_bytes([self.made; 32]), Sompi::ZERO)
         }
     }
 }
@@ -281,10 +279,10 @@ impl Member {
             self.note(chain);
         }
         let added = self.new_blocks(chain).map(|(block, _)| block.clone()).collect();
-        self.tell(Input::Chain(ChainUpdate { removed: chain.undone.clone(), added, ..update(chain.tip) }))
+        self.tell(Input::Chain(ChainUpdate { removed: chain.undone.clone(), added, ..reached(chain.tip) }))
             .await;
         self.tell(Input::Wallet(wallet)).await;
-        self.tell(Input::Chain(ChainUpdate { virtual_daa: chain.tip + 1, ..update(chain.tip) })).await;
+        self.tell(Input::Chain(ChainUpdate { virtual_daa: chain.tip + 1, ..reached(chain.tip) })).await;
         self.followed = chain.tip;
     }
 
@@ -312,7 +310,7 @@ impl Member {
             self.ledger.note_unread(moment(chain.tip)).unwrap();
         }
         let update =
-            ChainUpdate { restarted: true, gapless: false, since_birthday: false, ..update(chain.tip) };
+            ChainUpdate { restarted: true, gapless: false, since_birthday: false, ..reached(chain.tip) };
         self.tell(Input::Chain(update)).await;
         self.followed = chain.tip;
     }
@@ -338,25 +336,8 @@ fn open(store: &Store) -> Arc<Ledger> {
     Arc::new(ledger)
 }
 
-fn update(tip: u64) -> ChainUpdate {
-    ChainUpdate {
-        removed: Vec::new(),
-        added: Vec::new(),
-        cursor: block_at(tip),
-        cursor_daa: tip,
-        virtual_daa: tip,
-        restarted: false,
-        gapless: true,
-        since_birthday: true,
-    }
-}
-
 fn moment(daa_score: u64) -> BlockTime {
     BlockTime { daa_score, time: TIME + daa_score }
-}
-
-fn block_at(daa_score: u64) -> BlockId {
-    BlockId::from_bytes(igra_group::tagged_hash("block", &daa_score.to_le_bytes()))
 }
 
 fn output(script: Script, sompi: u64) -> Output {

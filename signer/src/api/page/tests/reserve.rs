@@ -29,7 +29,7 @@ async fn a_payment_that_lacks_funds_says_when_its_refill_comes_or_that_it_never_
 #[tokio::test]
 async fn the_page_shows_the_reserve_its_refills_and_a_lock() {
     let mut trio = empty();
-    trio.disk.ledger.note_reserves(&[descriptor()], &[]).unwrap();
+    trio.disk().ledger.note_reserves(&[descriptor()], &[]).unwrap();
     trio.deposit_via(200, StoredVia::ScriptHash(descriptor().script().bytes.as_slice().try_into().unwrap()));
 
     let page = page_with(trio, 700).await;
@@ -50,6 +50,6 @@ async fn the_page_shows_the_reserve_its_refills_and_a_lock() {
 }
 
 async fn page_with(trio: Trio, cold_kas: u64) -> String {
-    let ledger = trio.disk.ledger.clone();
+    let ledger = trio.disk().ledger.clone();
     serve_all(trio, &ledger, funded(10_000, cold_kas, utc_now()), OPEN).await.page().await
 }
