@@ -2,7 +2,7 @@
 
 from fakes import APPROVER, GROUP, SHORT, GroupTest, Json, Member, Response, error
 
-from igra_client import Client, IgraError, OutcomeUnknown, Refused, Stop, Unavailable, Voided, replacement_id
+from igra_client import Client, IgraError, OutcomeUnknown, Refused, Unavailable, Voided, replacement_id
 from igra_client._signing import event_key
 
 PAY, CANCEL = "/v1/events", "/v1/commands"
@@ -10,7 +10,7 @@ EVENT = event_key(GROUP.network, "desk", "rent")
 LOOKUP = f"/v1/events/{EVENT}"
 UNKNOWN = error(404, "unknown_event")
 ONLY_CANCELLED: Json = {"event": "e", "state": "denied", "firstSeen": 1, "denial": {"code": "cancelled"}}
-ONLY_VOID: Json = {"event": "e", "state": "void", "kind": "void", "transaction": "t", "amountSompi": None}
+ONLY_VOID: Json = {"event": "e", "state": "void", "kind": "void", "transaction": "t", "amountSompi": None, "stops": []}
 VETO: Json = {"kind": "veto", "by": "cy", "reason": "forged invoice"}
 
 

@@ -151,7 +151,9 @@ function readStop(json: Json): Stop {
   return { kind: text(json, "kind"), by: optional(text, json, "by"), reason: text(json, "reason") };
 }
 
-export function readItem(json: Json): Item {
+export function readItem(given: Json): Item {
+  // A deposit lacks `via` if too few members agree on how it arrived.
+  const json = given.kind === "deposit" ? { ...given, via: given.via ?? "unknown" } : given;
   return serializable({
     key: text(json, "key"),
     kind: text(json, "kind"),

@@ -12,7 +12,7 @@ const EVENT = eventKey(GROUP.network, "desk", "rent");
 const LOOKUP = `/v1/events/${EVENT}`;
 const UNKNOWN = error(404, "unknown_event");
 const ONLY_CANCELLED = { event: "e", state: "denied", firstSeen: 1, denial: { code: "cancelled" } };
-const ONLY_VOID = { event: "e", state: "void", kind: "void", transaction: "t", amountSompi: null };
+const ONLY_VOID = { event: "e", state: "void", kind: "void", transaction: "t", amountSompi: null, stops: [] };
 const VETO = { kind: "veto", by: "cy", reason: "forged invoice" };
 const RENT = { id: "rent", recipient: GROUP.address, amountSompi: 2n ** 64n - 1n };
 

@@ -173,6 +173,9 @@ def _read_stop(json: Json) -> Stop:
 
 
 def read_item(json: Json) -> Item:
+    if json.get("kind") == "deposit" and json.get("via") is None:
+        # Too few members agree on how the deposit arrived.
+        json = {**json, "via": "unknown"}
     return Item(
         key=required(json, "key", str),
         kind=required(json, "kind", str),
