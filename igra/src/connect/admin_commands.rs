@@ -37,7 +37,10 @@ pub async fn send<K: Borrow<ApproverKey>>(
             let by_token = if signer.is_silent() { with_token(signer, &command).await } else { by_token };
             match (by_token, &key) {
                 (Err(refusal), Some(key)) if lacks_right(&refusal) => {
-                    signed(signer, command, group, key.borrow()).await
+                    // Only a member without owners asks for a role, and there a token is the way to become an administrator.
+                    let is_cause = |error: &anyhow::Error| lacks_right(error) && lacks_role(&refusal);
+                    let response = signed(signer, command, group, key.borrow()).await;
+                    if response.as_ref().is_err_and(is_cause) { Err(refusal) } else { response }
                 }
                 (response, _) => response,
             }
@@ -78,8 +81,7 @@ impl Failures {
     /// Another run helps only if the cause can pass by itself.
     pub fn advice(&self) -> &'static str {
         let refusals = || self.0.iter().filter_map(|(_, error)| error.downcast_ref::<Refusal>());
-        if refusals().any(|refused| refused.is(ErrorCode::Forbidden) && refused.details.contains_key("role"))
-        {
+        if self.0.iter().any(|(_, error)| lacks_role(error)) {
             "The command needs an admin token: `igra access request --admin` creates it, `igra access grant --admin` \
              registers it, and --url NAME=URL sends it"
         } else if refusals().any(|refused| refused.status == 403) {
@@ -122,6 +124,10 @@ async fn signed(signer: &mut Signer, command: Command, group: GroupId, key: &App
         Err(error) if is_refusal(&error, ErrorCode::ChallengeInvalid) => attempt().await,
         response => response,
     }
+}
+
+fn lacks_role(error: &anyhow::Error) -> bool {
+    error.downcast_ref().is_some_and(|refused: &Refusal| refused.details.contains_key("role"))
 }
 
 fn changes_nothing(error: &anyhow::Error) -> bool {

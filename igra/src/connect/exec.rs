@@ -242,6 +242,7 @@ pub fn status_of(error: &kube::Error) -> Option<u16> {
         kube::Error::UpgradeConnection(UpgradeConnectionError::ProtocolSwitch(status)) => {
             Some(status.as_u16())
         }
+        kube::Error::Api(status) => Some(status.code),
         _ => None,
     }
 }

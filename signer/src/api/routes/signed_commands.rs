@@ -5,7 +5,6 @@ use std::sync::Arc;
 
 use axum::{Extension, Json, body::Bytes, extract::State, http::StatusCode};
 use igra_api::{CommandReceipt, ErrorCode};
-use igra_config::Role;
 use igra_core::Input;
 use igra_events::{
     SignedRequest, VerifyCode,
@@ -50,19 +49,13 @@ pub(crate) async fn execute(
         let message = "the challenge is used, expired or from another member: get a new one, and sign again";
         return Err(ApiError::new(StatusCode::CONFLICT, ErrorCode::ChallengeInvalid, message));
     }
-    let group = api.handle.group().await?;
-    let is_administrator = group.administrators.contains(&person.public_key);
-    // Without owners, only a token makes an administrator.
-    let not_an_administrator = |more| match not_an_administrator(&person, more) {
-        refusal if group.signed_policy.is_none() => refusal.with("role", Role::Admin.as_str()),
-        refusal => refusal,
-    };
+    let is_administrator = api.handle.group().await?.administrators.contains(&person.public_key);
     let name = Some(person.name.as_str());
     let mut receipt = CommandReceipt::new(api.identity.member.clone(), person.name.clone());
     match signed.command {
         Command::Cancel { event, reason, request } => {
             if !is_administrator && !is_requester(&api, &person, event, request).await? {
-                return Err(not_an_administrator(", nor the requester of this payment"));
+                return Err(not_an_administrator(&person, ", nor the requester of this payment"));
             }
             let by = with_caller(name, &reason)?;
             tracing::warn!(%event, by, "a signed command cancels a request");
@@ -71,7 +64,7 @@ pub(crate) async fn execute(
             receipt.known = explained(&api, event).await.ok().map(|answer| answer.is_known());
             obeyed.map_err(|why| nothing_to_do(&why).with("known", receipt.known))?;
         }
-        Command::Resume { .. } if !is_administrator => return Err(not_an_administrator("")),
+        Command::Resume { .. } if !is_administrator => return Err(not_an_administrator(&person, "")),
         Command::Resume { halt, reason } => {
             api.handle
                 .admin_command(Input::ClearHalt { reason: with_caller(name, &reason)?, read: Some(halt) })
