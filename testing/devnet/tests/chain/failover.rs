@@ -4,10 +4,10 @@ use std::time::{Duration, Instant};
 
 use igra_core::{Input, SubmitOutcome};
 use igra_devnet::{Flow, Link, Node, NodeOptions};
+use igra_signer::chain::NodeError;
+use igra_tx::node::NO_FREE_CONNECTION;
 use kaspa_grpc_client::GrpcClient;
 use tokio::time::{sleep, timeout};
-
-use igra_signer::chain::NodeError;
 
 use crate::{
     FUNDS,
@@ -110,7 +110,7 @@ async fn an_edge_is_ready_only_if_the_node_has_a_connection_for_its_submissions(
 
     let mut edge = Edge::watch(&node, &owners, None);
     let began = Instant::now();
-    while !edge.chain.health().get().error.is_some_and(|error| error.is_node_full()) {
+    while !edge.chain.health().finding().is_some_and(|it| it.to_string().contains(NO_FREE_CONNECTION)) {
         assert!(!edge.chain.health().get().is_ready() && began.elapsed() < NOTICES_WITHIN);
         sleep(Duration::from_millis(10)).await;
     }

@@ -4,9 +4,7 @@ use std::{collections::BTreeSet, time::Duration};
 
 use igra_core::{Input, SubmitOutcome};
 use igra_devnet::{Node, NodeOptions};
-use igra_signer::chain::{Beginning, BreakerSettings, Chain, ChainMetrics};
-
-use igra_signer::chain::NodeError;
+use igra_signer::chain::{Beginning, BreakerSettings, Chain, ChainMetrics, NodeError};
 
 use crate::{
     FUNDS,
@@ -157,7 +155,7 @@ async fn with_too_many_utxos_the_edge_says_so_and_follows_the_chain_until_the_li
 
         let health = edge.chain.health().get();
         assert!(
-            !health.is_ready() && health.error == Some(NodeError::TooManyUtxos { most: 1 }),
+            !health.is_ready() && health.coins_error == Some(NodeError::TooManyUtxos { most: 1 }.to_string()),
             "{health:?}"
         );
         edge.chain.node().limit_utxos(1 + more);
