@@ -62,7 +62,7 @@ async fn made_twice(stage: &Stage) -> Result<()> {
     ground.merge::<Secret>("treasury-gamma", confirmation("treasury-gamma")).await?;
     secrets.delete("treasury-gamma", &DeleteParams::default()).await?;
     std::fs::remove_file(here.path().join("keys/treasury-gamma.yaml"))?;
-    succeeds(stage, here.path(), "restore keys/treasury-alpha.yaml --namespace made").await?;
+    succeeds(stage, here.path(), "keys restore keys/treasury-alpha.yaml --namespace made").await?;
     succeeds(stage, here.path(), INIT).await?;
     let again = ground.api::<SignerGroup>().get("treasury").await?.spec.members;
     ensure!(
@@ -82,7 +82,7 @@ async fn joined(stage: &Stage) -> Result<()> {
     let folder = tempfile::tempdir()?;
     for (member, cluster) in [("alpha", "here"), ("beta", "here"), ("gamma", "there")] {
         let join = format!(
-            "join shared --namespace {cluster} --member {member} --network testnet-10 --no-passphrase \
+            "keys join shared --namespace {cluster} --member {member} --network testnet-10 --no-passphrase \
              --address {member}.example.org:31120 --backup keys-{cluster}"
         );
         let entry = succeeds(stage, folder.path(), &join).await?;
@@ -94,7 +94,7 @@ async fn joined(stage: &Stage) -> Result<()> {
     succeeds(
         stage,
         folder.path(),
-        "join shared -n cheated --member alpha --network testnet-10 --no-passphrase",
+        "keys join shared -n cheated --member alpha --network testnet-10 --no-passphrase",
     )
     .await?;
     for (namespace, words) in

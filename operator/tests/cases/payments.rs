@@ -48,9 +48,7 @@ async fn local(stage: &Stage) -> Result<()> {
         }
         group.say(&["gamma"], "look git paid", paid());
         group.say(&["gamma"], "look git doubtful", refusal(404, "unknown_event"));
-        let mut without_amount = paid();
-        without_amount.1["amountSompi"].take();
-        group.say(&["alpha"], "take git unconfirmed", without_amount);
+        group.say(&["alpha"], "take git unconfirmed", refusal(409, "payment_unknown"));
         group.say(&MEMBERS, "take git large", refusal(422, "amount_above_max"));
         for (id, deadline, state, condition) in [
             ("paid", PAST, "paid", "True"),

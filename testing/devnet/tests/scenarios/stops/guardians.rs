@@ -18,7 +18,7 @@ async fn neither_a_new_key_nor_the_removal_of_a_guardian_lifts_her_freeze_or_her
     };
     world.fleet.change_policy(name_her).unwrap();
     world.begin(&[FUNDS]).await;
-    let veto = stop_as_anna(&world, &format!("refuse {} --unseen", World::key("vetoed"))).await;
+    let veto = stop_as_anna(&world, &format!("veto --event {} --unseen", World::key("vetoed"))).await;
     let freeze = stop_as_anna(&world, "freeze").await;
     for id in ["vetoed", "frozen"] {
         world.post(id, ALPHA).await;
