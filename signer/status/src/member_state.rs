@@ -66,13 +66,7 @@ impl Evidence {
             let has_other_policy = peer.policy_digest.is_some_and(|policy| policy != first.policy_digest);
             findings.extend(has_other_policy.then_some(Finding::OtherPolicy));
             findings.extend((!peer.equivocations.is_empty()).then_some(Finding::Equivocated));
-            Member {
-                name: peer.name.clone(),
-                is_local: true,
-                is_hearsay: own.is_none(),
-                is_up: Some(true),
-                findings,
-            }
+            Member { name: peer.name.clone(), is_local: true, is_hearsay: false, is_up: Some(true), findings }
         };
         Self {
             threshold: first.threshold,

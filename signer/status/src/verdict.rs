@@ -25,7 +25,7 @@ pub struct Member {
     pub name: String,
     /// False if it runs in another cluster, so that no step here can repair it.
     pub is_local: bool,
-    /// Whether the observer can only ask other members about it.
+    /// Whether the observer knows of it only through members that it trusts: its own, or those of its cluster.
     pub is_hearsay: bool,
     /// `None` if it may be working out of the observer's sight.
     pub is_up: Option<bool>,

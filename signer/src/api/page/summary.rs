@@ -53,6 +53,7 @@ impl Summary {
         reserve: Option<&ReserveStatus>,
     ) -> Self {
         let mut evidence = Evidence::of_views(&GroupAnswer::new(group.clone(), identity), &[]);
+        evidence.members.iter_mut().for_each(|it| it.is_hearsay = it.name != identity.member);
         evidence.findings.extend(reserve.and_then(reserve::finding));
         let verdict = evidence.verdict();
         let timelock = verdict.timelock.map(|until| Finding::Timelock { until }.statement());
