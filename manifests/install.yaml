@@ -4825,6 +4825,9 @@ spec:
     expression: >-
       request.userInfo.username == 'system:serviceaccount:kube-system:statefulset-controller' ||
       request.userInfo.username == 'system:kube-controller-manager' && !has(request.options.propagationPolicy)
+  # A pod without a grace period is checked twice, and by the second time the budget may count it as gone.
+  - name: not-terminating
+    expression: "!has(oldObject.metadata.deletionTimestamp)"
   - name: ready
     expression: oldObject.status.?conditions.orValue([]).exists(it, it.type == 'Ready' && it.status == 'True')
   variables:
