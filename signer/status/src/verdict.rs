@@ -100,7 +100,8 @@ impl Evidence {
             State::Moved
         } else if stop_binds(frozen, all, self.threshold, quorum) {
             State::Frozen
-        } else if frozen > 0 && at_most >= quorum {
+        } else if frozen > 0 && at_most + held_by(FROZEN) >= quorum {
+            // A member that reports a freeze may lie, and sign all the same.
             State::PartlyFrozen
         } else if able < quorum && able + held_by(HISTORY) >= quorum {
             State::LacksHistory

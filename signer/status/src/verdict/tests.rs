@@ -140,6 +140,7 @@ fn each_situation_has_its_state_and_its_next_step() {
             Some(Step::ReadFirst(name(1))),
         ),
         ("a quorum is frozen", vec![Frozen; 3], vec![], State::Frozen, Some(Step::ReadFreeze)),
+        ("two members are frozen", vec![Frozen; 2], vec![], State::PartlyFrozen, Some(Step::ReadFreeze)),
         ("one member is frozen", vec![Frozen], vec![], State::PartlyFrozen, Some(Step::ReadFreeze)),
         (
             "no freeze hides a deleted PVC",
