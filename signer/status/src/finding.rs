@@ -272,6 +272,30 @@ impl Finding {
         format!("{check}{self}").replace(char::is_control, " ")
     }
 
+    /// What is true of both, if they are the same but for their progress.
+    pub(crate) fn shared_with(&self, other: &Self) -> Option<Self> {
+        let mut shared = self.clone();
+        match (&mut shared, other) {
+            (Self::CatchingUp { endpoint, read }, Self::CatchingUp { endpoint: theirs, read: other })
+                if endpoint == theirs =>
+            {
+                *read = (*read).min(*other);
+            }
+            (
+                Self::Quarantined { causes, missing, .. },
+                Self::Quarantined { causes: theirs, missing: other, .. },
+            ) if causes == theirs
+                && missing.contains(&Missing::Confirmation)
+                && other.contains(&Missing::Confirmation) =>
+            {
+                missing.retain(|it| other.contains(it));
+            }
+            _ if self == other => {}
+            _ => return None,
+        }
+        Some(shared)
+    }
+
     fn class(&self) -> (Option<&str>, Effect) {
         use {Effect::*, Finding::*};
         let (check, effect) = match self {

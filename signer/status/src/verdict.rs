@@ -210,8 +210,11 @@ pub fn causes<'a>(members: impl Iterator<Item = (&'a str, &'a [Finding])>) -> Ve
     all.sort_by_key(|(_, finding)| finding.effect());
     let mut causes: Vec<Cause> = Vec::new();
     for (member, finding) in all {
-        match causes.iter_mut().find(|cause| cause.finding == *finding) {
-            Some(cause) => cause.members.push(member.to_owned()),
+        match causes.iter_mut().find_map(|cause| Some((cause.finding.shared_with(finding)?, cause))) {
+            Some((shared, cause)) => {
+                cause.finding = shared;
+                cause.members.push(member.to_owned());
+            }
             None => causes.push(Cause { members: vec![member.to_owned()], finding: finding.clone() }),
         }
     }

@@ -9,6 +9,18 @@ use crate::{Place, Remedy, SecretOf, check, finding::Finding::*};
 const NAMES: [&str; 4] = ["alpha", "beta", "gamma", "delta"];
 
 #[test]
+fn members_that_differ_only_in_their_progress_share_a_cause() {
+    let reading = |read| CatchingUp {
+        endpoint: "grpc://kaspad".to_owned(),
+        read: Some(crate::ChainRead::of(read, 10)),
+    };
+
+    let causes = evidence(&[reading(9), reading(7), node(0), node(1)], Vec::new()).verdict().causes;
+
+    assert_eq!(Vec::from_iter(causes.into_iter().map(|it| it.finding)), [reading(7), node(0), node(1)]);
+}
+
+#[test]
 fn a_freeze_binds_members_out_of_sight_only_if_they_are_connected_and_all_in_sight_have_it() {
     let state = |in_sight: usize, is_up| {
         let mut evidence = evidence(&[Frozen], Vec::new());
