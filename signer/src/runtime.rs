@@ -117,7 +117,12 @@ impl Signer {
             let arrived = tokio::select! {
                 biased;
                 () = &mut stop => return Ok(()),
-                _ = gauges.tick() => { self.show(arrivals); continue }
+                _ = gauges.tick() => {
+                    let began = Instant::now();
+                    self.show(arrivals);
+                    gauges.reset_after(pause_after_gauges(began.elapsed()));
+                    continue;
+                }
                 () = disk.until_short(!is_short) => {
                     is_short = !is_short;
                     vec![Arrival::Input(Input::DiskNearlyFull(is_short))]
@@ -241,8 +246,17 @@ impl Signer {
     }
 }
 
+/// The gauges visit every held request. They get a small share of the time, so that they cannot starve requests and halts.
+fn pause_after_gauges(took: Duration) -> Duration {
+    GAUGES.max(took * 20)
+}
+
 fn changes_health(effect: &Effect) -> bool {
     let Effect::Note(note) = effect else { return false };
+    if let Note::Ruled { ruling, .. } = note {
+        // Approvals come by the thousand, and each update visits every held request.
+        return ruling.says.is_stop();
+    }
     matches!(
         note,
         Note::Halted { .. }
@@ -250,7 +264,6 @@ fn changes_health(effect: &Effect) -> bool {
             | Note::Quarantined { .. }
             | Note::GapClosed { .. }
             | Note::QuarantineLeft
-            | Note::Ruled { .. }
             | Note::PredecessorMoved
     )
 }
@@ -282,4 +295,28 @@ pub(crate) fn log_ignored(reason: &Ignored, message: Option<(MemberIndex, Messag
     let Some((sender, kind)) = message else { return tracing::debug!(reason, "an input had no effect") };
     let from = group.member(sender).map(|member| member.name.as_str());
     tracing::debug!(reason, from, kind = kind.as_str(), "a message had no effect");
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::*;
+
+    #[test]
+    fn a_freeze_updates_the_health_at_once_and_an_approval_does_not() {
+        let hash = "ab".repeat(32);
+        for (says, expected) in [
+            (json!({"stop": {"time": 1, "reason": "stolen"}}), true),
+            (json!({"yes": {"event": hash, "payload": hash}}), false),
+        ] {
+            let ruling = json!({"publicKey": hash, "says": says, "signature": hash.repeat(2)});
+            let (ruling, hash) = (serde_json::from_value(ruling).unwrap(), igra_group::Digest([1; 32]));
+
+            assert_eq!(
+                changes_health(&Effect::Note(Note::Ruled { by: "anna".into(), hash, ruling })),
+                expected
+            );
+        }
+    }
 }
