@@ -5,10 +5,11 @@
 
 pub mod approve;
 pub mod confirmed_stops;
+pub mod list;
 pub mod lookup;
 pub mod stop;
 
-use std::path::PathBuf;
+use std::{cell::OnceCell, path::PathBuf};
 
 use anyhow::{Context, Result, bail};
 use clap::Args;
@@ -16,6 +17,7 @@ use igra_api::routes;
 use igra_core::{Ruling, Says};
 use igra_crds::convert::group_of;
 use igra_group::Group;
+use igra_keys::ApproverKey;
 
 use crate::{
     connect::{Round, Signer, Target},
@@ -37,6 +39,8 @@ pub struct Contact {
     pub group: Group,
     pub signers: Vec<Signer>,
     access: Option<Credentials>,
+    /// It is read once, because that may ask for a passphrase.
+    key: OnceCell<ApproverKey>,
 }
 
 impl Contact {
@@ -47,7 +51,7 @@ impl Contact {
                 "without a cluster, add --config with the group's SignerGroup, or a member's config.yaml",
             )?;
             let signers = target.urls.signers(&target.urls.token()?).await;
-            return Ok(Self { group, signers, access: target.urls.access() });
+            return Ok(Self { group, signers, access: target.urls.access(), key: OnceCell::new() });
         }
         let reached = target.in_cluster().await?;
         let group = known.or_else(|| group_of(&reached.group.spec));
@@ -56,13 +60,19 @@ impl Contact {
         // A veto or freeze needs no token, so a guardian without one can still stop the group.
         let token = reached.access.token().unwrap_or_default();
         let signers = reached.signers(&reached.local(), &token);
-        Ok(Self { group, signers, access: Some(reached.access) })
+        Ok(Self { group, signers, access: Some(reached.access), key: OnceCell::new() })
     }
 
     fn sign(&self, says: Says, file: &KeyFile) -> Result<Ruling> {
-        let key = Credentials::key(self.access.as_ref(), file)?.context(
-            "you have no approver key for this group on this machine: pass the key file with --key",
-        )?;
+        let key = match self.key.get() {
+            Some(key) => key,
+            None => {
+                let key = Credentials::key(self.access.as_ref(), file)?.context(
+                    "you have no approver key for this group on this machine: pass the key file with --key",
+                )?;
+                self.key.get_or_init(|| key)
+            }
+        };
         Ok(Ruling { public_key: key.public_key(), signature: key.sign(&says.hash(self.group.id()).0), says })
     }
 

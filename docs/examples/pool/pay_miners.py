@@ -56,7 +56,7 @@ def pay(client: Client, lines: str, igra_flags: list[str]) -> int:
         payouts, results = Path(folder, "payouts.csv"), Path(folder, "payouts.results.csv")
         payouts.write_text(f"id,address,amount\n{lines}", encoding="utf-8")
         # The database already rules out doubles. With too few funds, the group pays what it can.
-        command = ["igra", "pay", "--file", str(payouts), "--yes", "--allow-doubles", "--allow-waiting"]
+        command = ["igra", "pay", "--file", str(payouts), "--id-column", "id", "--yes", "--allow-doubles", "--allow-waiting"]
         status = subprocess.run(command + igra_flags, check=False).returncode
         # A list that fails may still have paid most of its lines.
         if results.exists():

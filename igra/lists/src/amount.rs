@@ -57,7 +57,7 @@ impl Amount {
         }
         let Ok(zeros) = u32::try_from(exponent + DECIMALS + (digits.len() - significant.len()) as i64) else {
             return Err(format!(
-                "{} has more than 8 decimals, and Kaspa has no smaller unit: round it",
+                "{} has more than 8 decimals, and Kaspa has no smaller unit: round it, in a spreadsheet with ROUND(…, 8)",
                 quoted(text)
             ));
         };

@@ -16,6 +16,9 @@ pub(super) fn decode(content: &[u8]) -> Result<Cow<'_, str>, ListError> {
     if text.contains('\0') {
         return Err(ListError::Encoding);
     }
+    if text.trim_start().trim_start_matches('[').trim_start().starts_with('{') {
+        return Err(ListError::OtherFormat("JSON"));
+    }
     if text.lines().nth(MAX_LINES).is_some() {
         return Err(ListError::TooLong);
     }

@@ -50,7 +50,15 @@ impl<'a> Head<'a> {
 
     /// Reads a list without a header. Other wallets accept lists that have only an address and an amount in each line.
     fn without_names(text: &'a str, has_address: bool) -> Result<Self, ListError> {
-        let first = Rows::new(text, b',').next().ok_or(ListError::Empty)??.number;
+        let first = Rows::new(text, b',').next().ok_or(ListError::Empty)??;
+        if first.width() == 1
+            && first.text.starts_with('"')
+            && first.field(0).contains(SEPARATORS)
+            && first.text.matches('"').count() == 2
+        {
+            return Err(ListError::QuotedLines);
+        }
+        let first = first.number;
         if let Some(at) = text.lines().take(first + 1).position(has_blank_separator) {
             return Err(ListError::BlankSeparator(at + 1));
         }

@@ -25,6 +25,17 @@ pub fn is_derived_id(id: &str, recipient: &str) -> bool {
     id.contains(&format!("-{}-", hex::encode(&hash_of(recipient)[..8])))
 }
 
+/// What precedes the own ids of a list with this name.
+pub fn scope_of(name: &str) -> String {
+    format!("{name}/")
+}
+
+/// Whether the list with this name would give this id to a payment to this address.
+pub fn is_of_list(name: &str, id: &str, recipient: &str) -> bool {
+    id.starts_with(&scope_of(name))
+        || id.starts_with(&format!("{name}-{}-", hex::encode(&hash_of(recipient)[..8])))
+}
+
 /// The id of the `count`th line with one address. It depends neither on the line's position nor on its amount, so a
 /// sorted or corrected list pays nobody again.
 pub(super) fn derived(name: &str, hash: &[u8; 32], count: usize) -> String {

@@ -23,7 +23,7 @@ mod tests;
 mod units;
 mod words;
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::{HashMap, HashSet};
 
 use igra_group::Network;
 
@@ -32,10 +32,11 @@ pub use self::{
     amount::{Amount, DecimalMark},
     columns::{Choice, Columns},
     head::{id_and_amount, is_amount_name, is_payment},
-    ids::is_derived_id,
+    ids::{is_derived_id, is_of_list, scope_of},
+    status::{Standing, Statuses},
     units::check_title,
 };
-use self::{head::Head, ids::Candidates, overview::Overview, reader::Reader};
+use self::{head::Head, ids::Candidates, overview::Overview, reader::Reader, status::Selection};
 use igra_events::{
     Request,
     quote::{quoted, shortened},
@@ -51,10 +52,12 @@ const HEAD: &str = "the list needs a header line above the payments, such as id,
 /// The user's options for reading a list.
 #[derive(Clone, Debug, Default)]
 pub struct Options {
-    /// The name of a list without ids. Its ids are made from the name and the addresses.
+    /// The name of the list. It precedes the list's own ids. Without those, the ids are made from it and the addresses.
     pub name: Option<String>,
     /// The decimal mark of all amounts. With `None` the reader infers it, and refuses amounts that stay ambiguous.
     pub decimal_mark: Option<DecimalMark>,
+    /// Columns with values. A line is read only if it has one of the values of each column.
+    pub conditions: Vec<(String, String)>,
 }
 
 /// The payments of a file, and the parts of it that were ignored.
@@ -78,9 +81,11 @@ pub struct Reading {
     /// The ids that lines would have if another column were chosen, each after the number of its line, in order.
     /// It is empty if the ids come from a column that the reader has found by its header.
     pub other_ids: Vec<(usize, String)>,
-    /// Why a line must not become a new payment, by its number: its status says that it is refused, or paid already.
-    /// Such a line is harmless if the group has its id, so it is no error in `list`.
-    pub objections: BTreeMap<usize, String>,
+    pub statuses: Statuses,
+    /// What precedes the list's own ids. It is empty for a list without ids or without a name.
+    pub scope: String,
+    /// The value for `--id-column`, if the reader has chosen that column by itself.
+    pub guessed_id_column: Option<String>,
 }
 
 /// One line of a list.
@@ -125,9 +130,14 @@ pub enum ListError {
          give the list a unique name from which the ids are derived, for example --name prizes-may"
     )]
     NoIds,
-    /// The list has a column of ids, and [`Options::name`] is set too.
-    #[error("the list has its own ids, so omit --name")]
-    NeedlessName,
+    /// The text is in another format. The value names it.
+    #[error("the file is {0}, but a list must be CSV or an .xlsx workbook: save it as one of these")]
+    OtherFormat(&'static str),
+    /// A program has put each whole line into quotes.
+    #[error(
+        "each line is one field in quotes: remove the quotes around the lines, or split them into columns"
+    )]
+    QuotedLines,
     /// The line with this number has an address, but comes before the names of the columns. It may be a payment.
     #[error("line {0} has an address, but is above the header: move or remove the line")]
     AboveHead(usize),
@@ -195,6 +205,7 @@ pub fn read(
     let (text, mut notes) = (encoding::decode(content)?, Vec::new());
     let head = encoding::check_head(&text, Head::find(&text, choice.amount_column.as_deref()))?;
     let mut columns = Columns::below(&head, choice)?;
+    let selection = Selection::new(&head, &options.conditions)?;
     let other_columns = settle_ids(&head, &mut columns, options, choice, &mut notes)?;
     notes.extend(
         head.titles()
@@ -203,7 +214,7 @@ pub fn read(
     );
     let mut reader = Reader::new(&head, columns, source, network, options);
     let (mut lines, mut below, mut overview) = (Vec::new(), Vec::new(), Overview::default());
-    let mut other_ids = Vec::new();
+    let (mut other_ids, mut unselected) = (Vec::new(), HashSet::new());
     for row in head.rows() {
         let row = row?;
         if row.is_rule() {
@@ -214,10 +225,17 @@ pub fn read(
             columns.check_one_address(&head, &row)?;
         }
         let (number, request) = (row.number, reader.request(&row));
-        if request.is_ok() || address::is_in(row.text) {
+        let is_payment = request.is_ok() || address::is_in(row.text);
+        if is_payment && !selection.has(&row) {
+            unselected.insert(number);
+            below.clear();
+        } else if is_payment {
             overview.add(&row, &columns);
             let others = other_columns.iter().filter_map(|at| ids::id_in(&row, *at));
             other_ids.extend(others.map(|id| (number, id.to_owned())));
+            // An earlier version of the named list may have lacked its ids.
+            let named = request.as_ref().ok().filter(|_| columns.id.is_some() && options.name.is_some());
+            other_ids.extend(named.map(|request| (number, reader.id_for(&request.recipient))));
             below.clear();
         } else if row.fields().take(columns.width).all(amount::is_zero) {
             let note = row.fields().find(|field| !amount::is_zero(field));
@@ -233,14 +251,28 @@ pub fn read(
     reader.reject_ambiguous(&mut lines);
     let amount_name = head.name(columns.amount);
     notes.extend(footer::remove(&below, &mut lines, columns, units::says_kas(amount_name)));
+    // A footer's total and number include these lines.
+    lines.retain(|line| !unselected.contains(&line.number));
+    notes.extend(
+        (!unselected.is_empty()).then(|| format!("--where leaves out {} of the lines", unselected.len())),
+    );
     refuse_repeated_ids(&mut lines);
     let refused_titles = head.titles().filter_map(|row| {
         Some(Line { number: row.number, request: Err(check_title(&row.joined(" "), amount_name).err()?) })
     });
     lines.splice(..0, refused_titles);
     let list = List { lines, ignored: reader.ignored(), notes };
-    let objections = status::objections(&head, &columns);
-    Ok(Reading { list, overview: overview.lines(&head, &columns), other_ids, objections })
+    Ok(Reading {
+        list,
+        overview: overview.lines(&head, &columns),
+        other_ids,
+        statuses: Statuses::find(&head, &columns, &selection),
+        scope: columns.id.and(options.name.as_deref()).map(scope_of).unwrap_or_default(),
+        guessed_id_column: columns
+            .id
+            .filter(|_| choice.id_column.is_none())
+            .map(|at| labels::flag_value(&head, at)),
+    })
 }
 
 /// Fails unless the list has either ids or a name. Returns the other columns from which an earlier run may have taken ids.
@@ -259,7 +291,8 @@ fn settle_ids(
     let candidates = Candidates::find(head, columns);
     match (columns.id, has_name) {
         (None, false) => return Err(candidates.offer(head).map_or(ListError::NoIds, ListError::UnchosenIds)),
-        (Some(_), true) => return Err(ListError::NeedlessName),
+        // Under a name, the ids of an earlier list may recur.
+        (Some(at), true) => return Ok(vec![at]),
         // The list's other columns, such as a subscription's id, may equal the ids of an earlier list by chance.
         (Some(_), false) if !is_chosen => return Ok(Vec::new()),
         (Some(_), false) => {}

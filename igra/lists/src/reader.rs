@@ -90,7 +90,10 @@ impl<'a> Reader<'a> {
         let recipient = address(row.field(self.columns.address), self.network)?;
         let amount = self.amount(row)?;
         let id = match self.columns.id {
-            Some(id) => row.field(id).trim_matches(text::is_invisible).to_owned(),
+            Some(at) => match (row.field(at).trim_matches(text::is_invisible), &self.options.name) {
+                (id, Some(name)) if !id.is_empty() => ids::scope_of(name) + id,
+                (id, _) => id.to_owned(),
+            },
             None => self.id_for(&recipient),
         };
         let memo = self.columns.memo.map_or("", |memo| row.field(memo)).to_owned();
@@ -196,7 +199,7 @@ impl<'a> Reader<'a> {
         (looks_torn && row.text.contains(&format!("{whole},{next}"))).then_some(next)
     }
 
-    fn id_for(&mut self, recipient: &str) -> String {
+    pub(super) fn id_for(&mut self, recipient: &str) -> String {
         let hash = ids::hash_of(recipient);
         let count = self.addresses.entry(hash).or_default();
         *count += 1;

@@ -200,7 +200,7 @@ fn an_incomplete_payment_or_a_wrong_total_is_no_footer() {
 
 #[test]
 fn synonyms_are_read_and_do_not_change_the_payments_of_a_named_list() {
-    let options = Options { name: Some("may".to_owned()), decimal_mark: None };
+    let options = Options { name: Some("may".to_owned()), decimal_mark: None, ..Options::default() };
     let first = |text: &str| list(text.as_bytes(), &options).unwrap().lines.remove(0).request.unwrap();
     for text in [
         "token_type,token_address,receiver,amount,id\nnative,,@,15,\n",
@@ -239,7 +239,8 @@ fn an_ambiguous_amount_whose_other_reading_is_more_than_all_kas_names_no_wrong_n
 fn a_mark_before_three_digits_needs_the_decimal_mark_option_or_another_amount() {
     let first = |rows: &str, decimal_mark| {
         let text = format!("id;address;amount\n{rows}");
-        let mut list = list(text.as_bytes(), &Options { decimal_mark, name: None }).unwrap();
+        let mut list =
+            list(text.as_bytes(), &Options { decimal_mark, name: None, ..Options::default() }).unwrap();
         list.lines.remove(0).request.map(|request| request.amount.to_kas())
     };
     assert_eq!(
@@ -257,7 +258,7 @@ fn a_mark_before_three_digits_needs_the_decimal_mark_option_or_another_amount() 
 
 #[test]
 fn a_number_after_the_amount_is_a_field_if_the_file_or_the_user_says_so() {
-    let point = Options { decimal_mark: Some(DecimalMark::Point), name: None };
+    let point = Options { decimal_mark: Some(DecimalMark::Point), name: None, ..Options::default() };
     for (line, options) in
         [("a,@,1,250", &point), ("a,@,1.0,250", &Options::default()), ("a,@,1,\"250\"", &Options::default())]
     {
@@ -270,8 +271,11 @@ fn a_number_after_the_amount_is_a_field_if_the_file_or_the_user_says_so() {
 #[test]
 fn a_list_without_ids_keeps_the_ids_of_its_name_when_it_is_sorted_or_corrected() {
     let ids = |name: &str, text: String| {
-        let list =
-            list(text.as_bytes(), &Options { name: Some(name.to_owned()), decimal_mark: None }).unwrap();
+        let list = list(
+            text.as_bytes(),
+            &Options { name: Some(name.to_owned()), decimal_mark: None, ..Options::default() },
+        )
+        .unwrap();
         BTreeSet::from_iter(list.lines.into_iter().map(|line| line.request.unwrap().id))
     };
     let may = ids("may", format!("@, 2.5\n{}, 3\n@, 4\n", to(4)));

@@ -1,6 +1,6 @@
 //! `igra approve PAYMENT`: approves a payment that the group holds.
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, bail, ensure};
 use igra_api::{EventAnswer, routes};
 use igra_config::text::visible;
 use igra_core::Says;
@@ -11,7 +11,11 @@ use igra_tx::{EventKey, PayloadHash, Script};
 use super::{Contact, KeyFile};
 use crate::{
     connect::first_answer,
-    payments::summary,
+    payments::{
+        lists::review::{warn_of_stops, why_dead},
+        summary,
+        views::views_of,
+    },
     terminal::{Progress, confirm, time},
 };
 
@@ -20,6 +24,16 @@ impl Contact {
     pub async fn approve(&mut self, key: EventKey, file: &KeyFile, is_agreed: bool) -> Result<()> {
         let (route, progress) = (routes::EVENT.of(key), Progress::new());
         let event = first_answer(&mut self.signers, route.clone(), &()).await?;
+        let views = Vec::from_iter(views_of(&mut self.signers, key).await.into_iter().flatten().flatten());
+        let id = event.id.as_deref().unwrap_or("the request");
+        if let Some(why) = why_dead(id, &views, self.witnesses()) {
+            bail!("{why}, so nothing was signed");
+        }
+        warn_of_stops(id, &views);
+        ensure!(
+            !views.iter().all(EventAnswer::is_paid) || views.is_empty(),
+            "the payment is settled already, so nothing was signed"
+        );
         let payload = payload(&event, key, self.group.network())?;
         eprintln!("{}", summary(&event));
         eprintln!(
@@ -36,8 +50,10 @@ impl Contact {
         confirm::ask("Approve this payment?", is_agreed)?;
         let ruling = self.sign(Says::Yes { event: key, payload }, file)?;
         progress.done(format!("{} accepted your approval", self.send(&ruling, &progress).await?.join(", ")));
-        if let Ok(event) = first_answer(&mut self.signers, route, &()).await {
-            println!("{}", visible(event.why()));
+        match first_answer(&mut self.signers, route, &()).await {
+            Ok(event) if event.denial.is_some() => println!("{}", visible(event.why())),
+            Ok(_) => println!("The policy no longer holds the payment."),
+            Err(_) => {}
         }
         Ok(())
     }

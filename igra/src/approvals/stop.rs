@@ -14,6 +14,7 @@ use serde_json::json;
 use super::{Contact, GroupFile, KeyFile, confirmed_stops::GuardianStop};
 use crate::{
     connect::Target,
+    payments::lists::ListPayment,
     terminal::{Output, Progress, now},
 };
 
@@ -87,6 +88,39 @@ impl GuardianStopFlags {
             "Run this command again against the other members, or ask their administrators to halt them";
         ensure!(stop.sure, "{}. {advice}", stop.standing());
         Ok(stop)
+    }
+
+    /// Vetoes each of these lines, and fails unless all vetoes become binding.
+    pub async fn give_all(
+        &self,
+        contact: &mut Contact,
+        lines: &[&ListPayment],
+        progress: &Progress,
+    ) -> Result<Vec<GuardianStop>> {
+        let time = UnixSeconds(now());
+        let veto = |line: &&ListPayment| {
+            let says = Says::Stop { time, reason: self.reason.clone(), event: Some(line.key) };
+            ensure!(says.is_well_formed(), "--reason must be a single line of 1 to {MAX_REASON_BYTES} bytes");
+            contact.sign(says, &self.key_file)
+        };
+        let rulings = lines.iter().map(veto).collect::<Result<Vec<_>>>()?;
+        contact.send_all(&rulings, lines).await?;
+        let mut stops = Vec::new();
+        let awaited = async || {
+            stops = contact.stops(UnixSeconds(0), rulings.last()).await?;
+            stops.retain(|stop| stop.sure && rulings.contains(&stop.ruling));
+            Ok((stops.len() < rulings.len())
+                .then(|| format!("{} vetoes to be binding", rulings.len() - stops.len())))
+        };
+        progress.wait(*self.timeout, awaited).await.context("the group may still pay lines of the list")?;
+        match self.output {
+            Output::Json => println!("{}", json!(stops)),
+            Output::Text => println!(
+                "The vetoes are binding. To lift them, add this to the policy:\n  lifted: {}",
+                json!(Vec::from_iter(stops.iter().map(|stop| stop.hash)))
+            ),
+        }
+        Ok(stops)
     }
 
     pub async fn report(

@@ -22,12 +22,12 @@ use crate::{
         Payer, PayerFlags,
         consent::Consent,
         follow::{self, send},
-        known_ids, manifest,
+        known_ids, lists, manifest,
         originals::check_originals,
         transaction_of,
     },
     policy::group_file,
-    terminal::{Progress, confirm, in_words},
+    terminal::{Output, Progress, confirm, in_words},
 };
 
 pub const EXAMPLES: &str = "Examples:
@@ -35,6 +35,7 @@ pub const EXAMPLES: &str = "Examples:
   igra approve invoice-43.yaml
   igra approve invoice-42.json --key anna.key
   igra approve invoice-17
+  igra approve --file payouts.csv
   igra approve invoice-17 --url https://alpha.example.org --config group.yaml --access anna
 
 `igra pay` writes a request file if the policy requires several approvers. With --key, the command only signs the file,
@@ -44,22 +45,23 @@ The command shows the payment and asks for confirmation before it signs.
 An id that ends in -replaced is refused while the group has its original in another state than void, and needs the same
 confirmations as in `igra pay --replaces`. With --key, the command contacts no member and checks neither.";
 
+const NAME: &str = "With --file: the list's name. With --key and a request: your name in the policy, which the next \
+                    `igra approve` with access to the policy otherwise fills in";
+
 #[derive(Args, Debug)]
+#[command(mut_arg("name", |name| name.help(NAME)), mut_arg("check", |check| check.requires("file").conflicts_with_all(["request", "event"])))]
 pub struct Approve {
     /// The id or event key of a held payment, or the payment request to sign: a JSON file or a PaymentRequest manifest
-    #[arg(value_name = "PAYMENT|FILE", required_unless_present = "event")]
+    #[arg(value_name = "PAYMENT|FILE", required_unless_present_any = ["event", "file"])]
     request: Option<PathBuf>,
     /// Approve the held payment with this event key, which is never taken for an id; can be repeated
     #[arg(long, value_name = "KEY", conflicts_with_all = ["request", "source", "policy", "name"])]
     event: Vec<EventKey>,
-    /// With --key: your name in the policy. If omitted, the next `igra approve` with access to the policy fills it in
-    #[arg(long, value_name = "NAME", requires = "key")]
-    name: Option<String>,
+    /// Approve the held payments that match your own copy of this list
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["request", "event"])]
+    file: Option<PathBuf>,
     #[command(flatten)]
     group_file: GroupFile,
-    /// Sign without asking for confirmation
-    #[arg(long)]
-    yes: bool,
     #[command(flatten)]
     consent: Consent,
     /// How long to wait until the payment is settled; 0s does not wait
@@ -67,10 +69,19 @@ pub struct Approve {
     timeout: humantime::Duration,
     #[command(flatten)]
     from: PayerFlags,
+    #[command(flatten)]
+    list: lists::Options,
 }
 
 impl Approve {
     pub async fn run(mut self) -> Result<()> {
+        if let Some(list) = self.file.take() {
+            return self.approve_list(&list).await;
+        }
+        ensure!(
+            self.list.format.name.is_none() || self.from.key_file.key.is_some(),
+            "--name needs --key or --file"
+        );
         let file = match self.request.take() {
             Some(file) if is_file(&file) => file,
             payment => return self.approve_held(payment.as_deref()).await,
@@ -110,6 +121,28 @@ impl Approve {
         Ok(())
     }
 
+    async fn approve_list(&mut self, list: &Path) -> Result<()> {
+        if lists::signatures_of(list).exists() {
+            self.from.check_has_policy("verifying the other signatures")?;
+            let (payer, timeout) = (self.from.open().await?, Some(self.timeout.into()));
+            return lists::pay(
+                (payer, &self.from.target),
+                (list, &self.list),
+                &mut self.consent,
+                timeout,
+                Output::Text,
+            )
+            .await;
+        }
+        let mut contact = Contact::open(&self.from.target, &self.group_file).await?;
+        let review = contact.review((list, &self.list.format), self.from.source.as_deref()).await?;
+        if self.list.check {
+            ensure!(review.show() == 0, "the list differs from the group's requests");
+            return Ok(());
+        }
+        contact.approve_list(&review, &self.from.key_file, self.list.yes).await
+    }
+
     /// Signs with nothing but the key.
     fn sign_alone(&self, asked: &mut RequestFile, key: &Path) -> Result<()> {
         ensure!(
@@ -120,7 +153,7 @@ impl Approve {
         let known = known.map(|(group, _)| (group.network(), group.id()));
         let (network, group) = match &asked.resource {
             None => asked.json.signed_for()?,
-            Some(_) => known.filter(|_| self.name.is_some()).context(
+            Some(_) => known.filter(|_| self.list.format.name.is_some()).context(
                 "a PaymentRequest does not identify its wallet: pass the SignerGroup with --config, and \
                  your name with --name",
             )?,
@@ -133,7 +166,7 @@ impl Approve {
         request.check(network)?;
         self.ask(&request, &format!("the group {group} on {network}"), None)?;
         let key = personal::read(key, self.from.key_file.scheme.into())?;
-        let approver = self.name.clone().unwrap_or_else(|| key.public_key());
+        let approver = self.list.format.name.clone().unwrap_or_else(|| key.public_key());
         let (hash, scheme) = (request.hash(network, group), key.scheme());
         let mine = PublicKey::of(&Approver { name: String::new(), scheme, public_key: key.public_key() });
         let is_mine = |other: &ApprovalJson| {
@@ -163,7 +196,7 @@ impl Approve {
                 .push(event.with_context(|| format!("{payment} is no file, so it was taken for a payment"))?);
         }
         for event in &self.event {
-            contact.approve(*event, &self.from.key_file, self.yes).await?;
+            contact.approve(*event, &self.from.key_file, self.list.yes).await?;
         }
         Ok(())
     }
@@ -214,7 +247,7 @@ impl Approve {
             );
             eprintln!("valid until {deadline}");
         }
-        confirm::ask("Sign this payment?", self.yes)
+        confirm::ask("Sign this payment?", self.list.yes)
     }
 
     async fn pay(&self, json: &RequestJson, payer: &mut Payer) -> Result<()> {
@@ -232,9 +265,10 @@ impl Approve {
     }
 }
 
-/// Anything that looks like a path counts as a file, so a mistyped file name approves no payment.
+/// An id may have dots and slashes too.
 fn is_file(argument: &Path) -> bool {
-    argument.exists() || argument.extension().is_some() || argument.components().count() > 1
+    argument.exists()
+        || argument.extension().is_some_and(|it| ["json", "yaml", "yml"].iter().any(|known| it == *known))
 }
 
 struct RequestFile {

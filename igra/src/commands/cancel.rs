@@ -1,21 +1,38 @@
 //! `igra cancel`: asks the members of this cluster never to make a payment.
 
+use std::path::{Path, PathBuf};
+
 use anyhow::{Context, Result, bail, ensure};
-use clap::Args;
+use clap::{Args, builder::ArgPredicate::IsPresent};
 use igra_api::{ErrorCode, EventAnswer};
+use igra_config::text::{plural, visible};
 use igra_core::SessionState;
 use igra_events::{command::Command, event_key};
 use igra_tx::{EventKey, ProposalKind};
+use serde_json::json;
 
 use crate::{
+    approvals::list::keys_of,
     connect::{Failures, Signer, Target, admin_commands, binding, group_view, is_refusal, target::Members},
     keys::{Credentials, KeyFile},
-    payments::{Payment, is_done, known_sources, lookup::Which, replacements::arguments_for, transaction_of},
+    members::trust::strictest_witnesses,
+    payments::{
+        Payment, is_done, known_sources,
+        lists::{
+            Format, ListPayment,
+            review::{Review, ReviewedLine, count_and_total},
+        },
+        lookup::Which,
+        replacements::arguments_for,
+        transaction_of,
+        views::views_of_many,
+    },
     terminal::{Output, Progress, confirm},
 };
 
 pub const EXAMPLES: &str = "Examples:
   igra cancel invoice-17 --reason \"sent twice by mistake\"
+  igra cancel --file payouts.csv --reason \"last month's list\"
   igra cancel invoice-17 --reason \"unknown invoice\" --sign-with anna.key
   igra cancel invoice-17 --reason mistake --url alpha=https://alpha:8080 --url beta=https://beta:8080 --access anna
 
@@ -32,16 +49,20 @@ if the payment is already signed, or if a member without the cancel may have the
 #[derive(Args, Debug)]
 // `--key` says that the payment is given by its key.
 #[command(mut_arg("key", |key| key.long("sign-with")))]
+#[command(mut_arg("payment", |it| it.required(false).required_unless_present("file").default_value_if("file", IsPresent, "").conflicts_with("Format")))]
 pub struct Cancel {
     #[command(flatten)]
     which: Which,
+    /// Cancel every open request under the ids of this list
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["payment", "is_key", "is_id"])]
+    file: Option<PathBuf>,
     /// The reason for the cancel; it is recorded permanently
     #[arg(long, value_name = "TEXT")]
     reason: String,
     /// Send the command only to this member; can be repeated [default: all members in this cluster, or all URLs]
     #[arg(long, value_name = "NAME")]
     member: Vec<String>,
-    /// Do not ask for confirmation before cancelling a payment that no member knows
+    /// Do not ask for confirmation before cancelling a list, or a payment that no member knows
     #[arg(long)]
     yes: bool,
     #[command(flatten)]
@@ -50,11 +71,16 @@ pub struct Cancel {
     output: Output,
     #[command(flatten)]
     target: Target,
+    #[command(flatten)]
+    format: Format,
 }
 
 impl Cancel {
     pub async fn run(self) -> Result<()> {
         let mut group = self.target.administered(&self.member).await?;
+        if let Some(file) = &self.file {
+            return self.cancel_list(file, &mut group).await;
+        }
         let keys = self.which.keys_to_stop(group.wallet.network, &mut group.signers).await?;
         let mut results = Vec::new();
         for (place, key) in keys.into_iter().enumerate() {
@@ -62,6 +88,63 @@ impl Cancel {
             results.push(self.cancel(key, &mut group, place > 0).await?);
         }
         results.into_iter().collect()
+    }
+
+    async fn cancel_list(&self, file: &Path, group: &mut Members) -> Result<()> {
+        let (Members { signers, wallet, access, .. }, progress) = (group, Progress::new());
+        let witnesses =
+            strictest_witnesses(&group_view::of_each(signers).await, wallet.network, 0).min(signers.len());
+        let review = Review::read(
+            (file, &self.format),
+            self.which.source.as_deref(),
+            (wallet.network, witnesses),
+            signers,
+        )
+        .await?;
+        review.show();
+        let all_arrived = review.check_all_arrived();
+        let open = review.with(ReviewedLine::is_open);
+        if !open.is_empty() {
+            confirm::ask(&format!("Cancel {} permanently?", count_and_total(&open)), self.yes)?;
+            let cancels =
+                Vec::from_iter(open.iter().map(|ListPayment { key, request, .. }| admin_commands::Cancel {
+                    event: *key,
+                    reason: self.reason.clone(),
+                    request: (request.source.clone(), request.id.clone()),
+                }));
+            let key = || Credentials::key(access.as_ref(), &self.key_file);
+            let (accepted, failures) =
+                admin_commands::cancel_all(signers, &cancels, wallet.group, key).await?;
+            failures.print(&progress);
+            if accepted.is_empty() {
+                failures.check("did not cancel all requests")?;
+            }
+            signers.sort_by_key(|signer| !accepted.contains(&signer.member));
+            let missing = check_binding(&mut signers[..accepted.len()], &failures).await?;
+            let is_late = |views: &[EventAnswer]| {
+                views.iter().any(|view| is_done(view.state) || is_on_its_way(view))
+                    || !missing.is_empty() && !has_no_signatures(&Vec::from_iter(views), accepted.len())
+            };
+            let (views, _) = views_of_many(signers, &keys_of(&open)).await?;
+            let late = Vec::from_iter(
+                open.iter()
+                    .zip(views)
+                    .filter(|(_, views)| is_late(views))
+                    .map(|(it, _)| it.request.id.as_str()),
+            );
+            ensure!(
+                late.is_empty(),
+                "the cancels may be too late for {}: see igra why",
+                visible(&late.join(", "))
+            );
+        }
+        let paid = review.with(|line| line.views.iter().any(EventAnswer::is_paid)).len();
+        match self.output {
+            Output::Json => println!("{}", json!({"cancelled": open.len(), "paid": paid})),
+            Output::Text => println!("Cancelled: {}.", count_and_total(&open)),
+        }
+        ensure!(paid == 0, "it is too late for {}", plural(paid, "line that is paid", "lines that are paid"));
+        all_arrived
     }
 
     /// The inner error says that the cancel was sent, and may not hold. `is_second` marks the other meaning of a key.

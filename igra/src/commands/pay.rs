@@ -6,7 +6,7 @@ mod surplus;
 use std::{path::PathBuf, time::Duration};
 
 use anyhow::{Context, Result, anyhow, bail, ensure};
-use clap::{Args, builder::ArgPredicate};
+use clap::Args;
 use igra_api::{ErrorCode, EventAnswer};
 use igra_core::SessionState;
 use igra_events::{Request, RequestJson};
@@ -39,6 +39,7 @@ pub const EXAMPLES: &str = "Examples:
   igra pay landlord 13 --replaces invoice-42
   igra pay --file payouts.csv --check
   igra pay --file payouts.csv
+  igra pay --file salaries.xlsx --name 2027-02 --where Approved=yes
   igra pay --file payouts.csv --url http://alpha:8080 --url http://beta:8080 --policy policy.yaml --access anna
   igra pay --file payouts.csv --connection shop.json
   igra pay kaspa:qq… 12.5 --id order-7 --key shop.pem
@@ -60,12 +61,12 @@ while the group has its original in another state than void.
 A list has a header and one payment per line:
   id,address,amount,memo
   may-anna,kaspa:qq…,12.5,salary
-The whole list is checked before anything is paid. After an interruption, run the command again.";
+The whole list is checked before anything is paid. After an interruption or an edit, run the command again.";
 
 #[derive(Args, Debug)]
 pub struct Pay {
     /// The address to pay, or its name in the policy
-    #[arg(required_unless_present = "file", requires = "amount")]
+    #[arg(required_unless_present = "file", requires = "amount", conflicts_with_all = ["Format", "check", "yes", "correct", "allow_doubles", "allow_waiting"])]
     address: Option<String>,
     /// The amount, in KAS
     #[arg(value_name = "KAS")]
@@ -84,26 +85,21 @@ pub struct Pay {
     /// What the payment is for
     #[arg(long, value_name = "TEXT", default_value = "")]
     memo: String,
-    #[command(flatten)]
-    list: lists::Options,
     /// Print a signed PaymentRequest for kubectl or Git, and send nothing
     #[arg(long, conflicts_with_all = ["file", "direct"])]
     manifest: bool,
     /// With --manifest: how long the PaymentRequest stays valid, counted from now
     #[arg(long, value_name = "TIME", default_value = "7d", requires = "manifest", conflicts_with = "file")]
     valid_for: humantime::Duration,
-    /// How long to wait until the payment is settled; 0s does not wait. With --replaces the default is 2h
-    #[arg(
-        long,
-        value_name = "TIME",
-        default_value = "10m",
-        default_value_if("replaces", ArgPredicate::IsPresent, "2h")
-    )]
-    timeout: humantime::Duration,
+    /// How long to wait until the payment is settled; 0s does not wait [default: 10m, and 2h for a void]
+    #[arg(long, value_name = "TIME")]
+    timeout: Option<humantime::Duration>,
     #[arg(long, value_enum, default_value_t)]
     output: Output,
     #[command(flatten)]
     from: PayerFlags,
+    #[command(flatten)]
+    list: lists::Options,
 }
 
 impl Pay {
@@ -112,17 +108,29 @@ impl Pay {
             Some(_) => self.from.open_with_whole_policy().await?,
             None => self.from.open().await?,
         };
-        let timeout: Duration = self.timeout.into();
         ensure!(
             !payer.rules.is_for_surplus() || self.file.is_none() && !self.manifest,
             "the source reserve accepts neither --file nor --manifest: pass ADDRESS and KAS"
         );
         if let Some(file) = &self.file {
-            return lists::pay(payer, file, &self.list, &self.consent, timeout, self.output).await;
+            let timeout = self.timeout.map(Duration::from);
+            return lists::pay(
+                (payer, &self.from.target),
+                (file, &self.list),
+                &mut self.consent,
+                timeout,
+                self.output,
+            )
+            .await;
         }
+        let usual = if self.replaces.is_some() { lists::VOID_TIMEOUT } else { lists::TIMEOUT };
+        let timeout = self.timeout.map_or(usual, Duration::from);
         let request = self.request(&payer)?;
         if let Some(refusal) = payer.rules.refusal(&request.recipient, request.amount) {
             bail!(refusal);
+        }
+        if payer.source.is_inferred {
+            known_ids::check_other_sources(&mut payer, &[&request.id]).await?;
         }
         if self.manifest {
             check_originals(&mut payer, &request.id, &mut self.consent).await?;

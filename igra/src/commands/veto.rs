@@ -1,22 +1,33 @@
 //! `igra veto`: a guardian vetoes one payment.
 
-use std::collections::BTreeMap;
+use std::{
+    collections::BTreeMap,
+    path::{Path, PathBuf},
+};
 
 use anyhow::{Result, bail, ensure};
 use clap::Args;
 use igra_api::EventAnswer;
 use igra_config::text::visible;
-use igra_core::SessionState;
+use igra_core::{MAX_STOPS, SessionState};
 use igra_tx::EventKey;
 
 use crate::{
-    approvals::{Contact, stop::GuardianStopFlags},
-    payments::{lookup::keys_meant_by, summary, views},
-    terminal::Progress,
+    approvals::{Contact, list::keys_of, stop::GuardianStopFlags},
+    payments::{
+        lists::{
+            Format,
+            review::{ReviewedLine, count_and_total},
+        },
+        lookup::keys_meant_by,
+        summary, views,
+    },
+    terminal::{Progress, confirm},
 };
 
 pub const EXAMPLES: &str = "Examples:
   igra veto invoice-17 --reason \"unknown invoice\"
+  igra veto --file payouts.csv --reason \"not the list that we agreed on\"
 
 The policy must list you under `guardians`. A vetoed payment is held until its deadline passes, or until a policy lists
 the veto's hash under `lifted`. `igra show held` lists the held payments. The command fails unless the veto
@@ -25,7 +36,7 @@ arrives in time and is binding: so many members have it that the others cannot p
 #[derive(Args, Debug)]
 pub struct Veto {
     /// The payment's id or event key
-    #[arg(value_name = "PAYMENT", required_unless_present = "event")]
+    #[arg(value_name = "PAYMENT", required_unless_present_any = ["event", "file"], conflicts_with = "Format")]
     payment: Option<String>,
     /// The payment's event key, instead of PAYMENT. It is never taken for an id
     #[arg(long, value_name = "KEY", conflicts_with_all = ["payment", "source"])]
@@ -36,13 +47,24 @@ pub struct Veto {
     /// Veto the payment even if no member knows it yet. An id then needs --source
     #[arg(long)]
     unseen: bool,
+    /// Veto every open request under the ids of this list
+    #[arg(long, value_name = "FILE", conflicts_with_all = ["payment", "event", "unseen"])]
+    file: Option<PathBuf>,
+    /// With --file: do not ask for confirmation
+    #[arg(long)]
+    yes: bool,
     #[command(flatten)]
     stop: GuardianStopFlags,
+    #[command(flatten)]
+    format: Format,
 }
 
 impl Veto {
     pub async fn run(self) -> Result<()> {
         let (mut contact, progress) = self.stop.open().await?;
+        if let Some(file) = &self.file {
+            return self.veto_list(file, &mut contact, &progress).await;
+        }
         let event = match self.event {
             Some(key) => key,
             None => {
@@ -68,6 +90,36 @@ impl Veto {
             results.push(self.veto(event, &mut contact, &progress).await);
         }
         results.into_iter().collect()
+    }
+
+    async fn veto_list(&self, file: &Path, contact: &mut Contact, progress: &Progress) -> Result<()> {
+        let review = contact.review((file, &self.format), self.source.as_deref()).await?;
+        review.show();
+        let all_arrived = review.check_all_arrived();
+        let open = review.with(ReviewedLine::is_open);
+        ensure!(!open.is_empty(), "the group has no open request of this list, so nothing is vetoed");
+        ensure!(
+            open.len() <= MAX_STOPS,
+            "a guardian can veto only {MAX_STOPS} payments: freeze the group with `igra freeze`, and have an administrator run \
+             `igra cancel --file`"
+        );
+        confirm::ask(&format!("Veto {}?", count_and_total(&open)), self.yes)?;
+        let stops = self.stop.give_all(contact, &open, progress).await?;
+        let confirmed = stops.iter().map(|stop| stop.members.len()).min().unwrap_or_default();
+        let (lacking, needed) =
+            (contact.group.members().len() - confirmed, contact.group.threshold().needed());
+        let (views, _) = views::views_of_many(&mut contact.signers, &keys_of(&open)).await?;
+        let late = open
+            .iter()
+            .zip(views)
+            .filter(|(_, views)| views.iter().any(|view| is_too_late(view, lacking, needed)));
+        let late = Vec::from_iter(late.map(|(line, _)| line.request.id.as_str()));
+        ensure!(
+            late.is_empty(),
+            "too late for {}, which may have enough signatures: see igra why",
+            visible(&late.join(", "))
+        );
+        all_arrived
     }
 
     async fn veto(&self, event: EventKey, contact: &mut Contact, progress: &Progress) -> Result<()> {

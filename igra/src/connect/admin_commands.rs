@@ -1,6 +1,6 @@
 //! Sends an admin command to members: with an admin token, or signed with a key that the policy accepts.
 
-use std::borrow::Borrow;
+use std::{borrow::Borrow, cell::OnceCell};
 
 use anyhow::{Result, anyhow, ensure};
 use futures::future::join_all;
@@ -8,10 +8,11 @@ use igra_api::{AdminRequest, ClearHalt, ErrorCode, Refusal, routes};
 use igra_events::command::{Command, SignedCommand};
 use igra_group::GroupId;
 use igra_keys::ApproverKey;
+use igra_tx::EventKey;
 
 use crate::{
     connect::{Round, Signer, is_refusal},
-    terminal::{Progress, by_text, in_words},
+    terminal::{Bar, Progress, by_text, in_words},
 };
 
 /// Returns each member's response, in the same order. A command that changes nothing counts as obeyed, unless the halt
@@ -50,6 +51,47 @@ pub async fn send<K: Borrow<ApproverKey>>(
     Ok(join_all(commands.into_iter().zip(by_token).map(retry)).await)
 }
 
+/// The cancel of one request.
+pub struct Cancel {
+    pub event: EventKey,
+    pub reason: String,
+    /// The source and the id.
+    pub request: (String, String),
+}
+
+/// Returns the members that have accepted all cancels, and the others with their first error. `key` is called at most once.
+pub async fn cancel_all<K: Borrow<ApproverKey>>(
+    signers: &mut [Signer],
+    cancels: &[Cancel],
+    group: GroupId,
+    key: impl Fn() -> Result<Option<K>>,
+) -> Result<(Vec<String>, Failures)> {
+    let (bar, read, mut failures) =
+        (Bar::new("cancelled", cancels.len()), OnceCell::new(), Failures::default());
+    for Cancel { event, reason, request } in cancels {
+        let command =
+            Command::Cancel { event: *event, reason: reason.clone(), request: Some(request.clone()) };
+        let commands = signers.iter_mut().map(|signer| (signer, command.clone())).collect();
+        let key = || {
+            if read.get().is_none() {
+                let _ = read.set(key()?);
+            }
+            Ok(read.get().and_then(Option::as_ref).map(K::borrow))
+        };
+        let responses = send(commands, group, key).await?;
+        for (Signer { member, .. }, response) in signers.iter().zip(responses) {
+            match response {
+                Err(error) if is_refusal(&error, ErrorCode::GroupMoved) => return Err(error),
+                Err(error) if !failures.has(member) => failures.add(member, error),
+                Err(_) | Ok(()) => {}
+            }
+        }
+        bar.step();
+    }
+    let accepted = signers.iter().map(|signer| signer.member.clone()).filter(|member| !failures.has(member));
+    Ok((accepted.collect(), failures))
+}
+
 /// The members that did not obey a command.
 #[derive(Default)]
 pub struct Failures(Vec<(String, anyhow::Error)>);
@@ -65,6 +107,10 @@ impl Failures {
         {
             progress.warn(format!("{members}: {cause}"));
         }
+    }
+
+    fn has(&self, member: &str) -> bool {
+        self.0.iter().any(|(name, _)| name == member)
     }
 
     pub fn is_empty(&self) -> bool {

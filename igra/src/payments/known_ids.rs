@@ -53,6 +53,25 @@ pub async fn confirm(payer: &mut Payer, request: &Request, paid: &EventAnswer) -
     confirmed(payer, request, paid, &views)
 }
 
+/// A colleague whose key is in another source would pay the same id there.
+pub async fn check_other_sources(payer: &mut Payer, ids: &[&str]) -> Result<()> {
+    let others =
+        payer.rules.sources().map(|(name, _)| name.clone()).filter(|name| *name != payer.source.name);
+    for source in Vec::from_iter(others) {
+        let keys = Vec::from_iter(ids.iter().map(|id| event_key(payer.wallet.network, &source, id)));
+        let (views, _) = super::views::views_of_many(&mut payer.signers, &keys).await?;
+        let is_live =
+            |views: &[EventAnswer]| views.iter().any(|event| event.state != igra_core::SessionState::Void);
+        if let Some((id, _)) = ids.iter().zip(&views).find(|(_, views)| is_live(views)) {
+            bail!(
+                "the source {source} has the id {id} too. For a different invoice, add --source {}",
+                payer.source.name
+            );
+        }
+    }
+    Ok(())
+}
+
 /// What each member has under an id. Fails only if no member answers.
 pub async fn ask_all(payer: &mut Payer, source: &str, id: &str) -> Result<Vec<EventAnswer>> {
     let key = event_key(payer.wallet.network, source, id);

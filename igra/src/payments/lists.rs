@@ -10,11 +10,14 @@ mod known;
 mod lines;
 mod lock;
 mod lookalikes;
+mod outdated;
 #[cfg(test)]
 mod released;
 mod repeats;
 mod report;
 mod results;
+pub mod review;
+mod signatures;
 mod spending;
 mod voids;
 mod waits;
@@ -22,7 +25,8 @@ mod workbook;
 
 use std::{
     collections::BTreeSet,
-    path::Path,
+    fs,
+    path::{Path, PathBuf},
     time::{Duration, Instant},
 };
 
@@ -30,83 +34,108 @@ use anyhow::{Context, Result, bail, ensure};
 use clap::Args;
 use igra_api::{Receipt, Refusal, routes, rpc};
 use igra_config::text::plural;
-use igra_core::SessionState;
+use igra_core::{SessionState, UnixSeconds};
 use igra_lists::DecimalMark;
 use serde_json::json;
 use tokio::time::sleep;
 
+pub use self::lines::{ListPayment, refuse};
 use self::{
-    check::Outlook, ends::Witnesses, lines::ListPayment, lock::ResultsLock, report::ListReport,
+    check::Outlook,
+    ends::Witnesses,
+    lines::{ReadList, Recorded},
+    lock::ResultsLock,
+    report::ListReport,
     results::Results,
 };
 use crate::{
-    connect::first_answer,
-    payments::{consent::Consent, follow::SAME_ID, payer::Payer},
-    terminal::{Bar, Output, Progress, confirm, now},
+    connect::{Target, first_answer},
+    payments::{consent::Consent, follow::SAME_ID, known_ids, payer::Payer},
+    terminal::{Bar, Output, Progress, confirm, now, shell_word, time},
 };
 
+pub const TIMEOUT: Duration = Duration::from_secs(600);
+/// A void is final after an hour on mainnet.
+pub const VOID_TIMEOUT: Duration = Duration::from_secs(7_200);
 const BLOCKS_A_SECOND: u64 = 10;
 /// How far this machine's clock may be behind a member's.
 const CLOCK_MARGIN_SECONDS: u64 = 60;
 
-#[derive(Args, Debug, Default)]
-pub struct Options {
-    /// Only check the list and show its total
-    #[arg(long, conflicts_with = "address")]
-    check: bool,
-    /// Pay a list without asking for confirmation
-    #[arg(long, conflicts_with = "address")]
-    yes: bool,
-    /// Pay a list even if some lines have the same address, amount and memo
-    #[arg(long, conflicts_with = "address")]
-    allow_doubles: bool,
-    /// Send a list even if it exceeds the funds or a spending limit. Excess payments wait until the source's deadline
-    #[arg(long, conflicts_with = "address")]
-    allow_waiting: bool,
-    /// A name for a list that has no ids. The list is paid only once under each name
-    #[arg(long, value_name = "NAME", conflicts_with = "address")]
-    name: Option<String>,
-    /// The column that identifies each payment, also across lists, if its header is not "id": its header or its letter
-    #[arg(long, value_name = "NAME", conflicts_with_all = ["address", "name"])]
+/// How a list is read. Everybody who works on a list passes the same.
+#[derive(Args, Clone, Debug, Default)]
+#[command(next_help_heading = "Lists")]
+pub struct Format {
+    /// The list's name, if it has no ids or if its ids recur in other lists. The list is paid only once under each name
+    #[arg(long, value_name = "NAME")]
+    pub name: Option<String>,
+    /// Read only the lines that have this value in this column, or any with *; can be repeated
+    #[arg(long = "where", value_name = "COLUMN=VALUE", value_parser = condition)]
+    conditions: Vec<(String, String)>,
+    /// The column that identifies each payment, if its header is not "id": its header or its letter
+    #[arg(long, value_name = "NAME")]
     id_column: Option<String>,
     /// The decimal separator of a list, if an amount such as 1.250 is ambiguous: point or comma
-    #[arg(long, value_name = "MARK", conflicts_with = "address")]
+    #[arg(long, value_name = "MARK")]
     decimal_mark: Option<DecimalMark>,
     /// The column with the recipients' addresses, if a list has several: its header or its letter
-    #[arg(long, value_name = "NAME", conflicts_with = "address")]
+    #[arg(long, value_name = "NAME")]
     address_column: Option<String>,
     /// The column with the amounts in KAS, if the headers of a list leave a doubt: its header or its letter
-    #[arg(long, value_name = "NAME", conflicts_with = "address")]
+    #[arg(long, value_name = "NAME")]
     amount_column: Option<String>,
     /// The sheet to pay, if a workbook has several lists
-    #[arg(long, value_name = "NAME", conflicts_with = "address")]
+    #[arg(long, value_name = "NAME")]
     sheet: Option<String>,
 }
 
-struct CheckedList {
-    /// The number of lines that are new to the group.
-    new: usize,
-    outlook: Outlook,
-    /// No consolidation before this DAA score was made for a line that is not settled yet.
-    since_daa_score: u64,
+#[derive(Args, Debug, Default)]
+#[command(next_help_heading = "Lists")]
+pub struct Options {
+    /// Only check the list and show its total
+    #[arg(long)]
+    pub check: bool,
+    /// Do not ask for confirmation
+    #[arg(long)]
+    pub yes: bool,
+    /// With --yes: cancel the requests that have left the list, and replace its changed, expired and void lines
+    #[arg(long)]
+    correct: bool,
+    /// Pay a list even if some lines have the same address, amount and memo
+    #[arg(long)]
+    allow_doubles: bool,
+    /// Send a list even if it exceeds the funds or a spending limit. Excess payments wait until the source's deadline
+    #[arg(long)]
+    allow_waiting: bool,
+    #[command(flatten)]
+    pub format: Format,
 }
 
+/// One run of a list.
+struct Run<'a> {
+    payer: Payer,
+    payments: Vec<ListPayment>,
+    results: Results,
+    witnesses: Witnesses,
+    options: &'a Options,
+    consent: &'a mut Consent,
+    target: &'a Target,
+}
+
+/// `payouts.csv` collects its signatures in `payouts.signatures.json`, if its source needs several.
+pub fn signatures_of(list: &Path) -> PathBuf {
+    list.with_extension("signatures.json")
+}
+
+/// `timeout` is `None` unless the user has set it.
 pub async fn pay(
-    mut payer: Payer,
-    file: &Path,
-    options: &Options,
-    consent: &Consent,
-    timeout: Duration,
+    (mut payer, target): (Payer, &Target),
+    (file, options): (&Path, &Options),
+    consent: &mut Consent,
+    timeout: Option<Duration>,
     output: Output,
 ) -> Result<()> {
-    ensure!(
-        payer.source.needed <= 1,
-        "the source {} needs {} approvers for each payment, so it cannot pay a list: send the payments \
-         one by one",
-        payer.source.name,
-        payer.source.needed
-    );
-    let (mut payments, mut problems) = lines::read(file, &payer, options)?;
+    let ReadList { mut payments, mut problems, statuses, guessed_id_column } =
+        lines::read(file, &payer.source.name, payer.wallet.network, &options.format)?;
     let _lock = (!options.check).then(|| ResultsLock::take(&results::file_for(file))).transpose()?;
     let predecessor = payer.predecessor().await?;
     let results =
@@ -117,111 +146,214 @@ pub async fn pay(
         problems.extend(payer.rules.refusal(&request.recipient, request.amount).map(|why| (*line, why)));
     }
     lines::refuse(problems)?;
+    if !options.allow_doubles {
+        lines::refuse(check::doubles(&payments))?;
+    }
     let witnesses = Witnesses::of(&mut payer).await;
-    let CheckedList { new, outlook, since_daa_score } =
-        check_and_show(&mut payments, &results, &mut payer, witnesses, options, consent).await?;
+    let mut run = Run { payer, payments, results, witnesses, options, consent, target };
+    let oldest = run.look_up().await?;
+    lines::refuse(check::objections(&run.payments, &statuses))?;
+    if let Some(column) = guessed_id_column {
+        lines::refuse(check::recurring(&run.payments, &column, now()))?;
+    }
+    if run.payer.source.is_inferred {
+        let new = run.payments.iter().filter(|it| it.state.is_none()).map(|it| it.request.id.as_str());
+        known_ids::check_other_sources(&mut run.payer, &Vec::from_iter(new)).await?;
+    }
+    let outdated = run.find_outdated().await?;
+    let mut is_agreed = false;
+    if !outdated.is_empty() {
+        run.save_known()?;
+        is_agreed = run.agree_to_correct(&outdated)?;
+    }
+    if is_agreed {
+        run.correct(&outdated, timeout.unwrap_or(VOID_TIMEOUT)).await?;
+        run.look_up().await?;
+        let outdated = run.find_outdated().await?;
+        run.save_known()?;
+        ensure!(outdated.is_empty(), "the group's requests have changed meanwhile: run the command again");
+    }
+    let outlook = run.check_and_show().await?;
+    let new = run.payments.iter().filter(|payment| payment.state.is_none()).count();
     if options.check && output == Output::Json {
-        let total = check::total(&payments).0.to_string();
-        println!("{}", outlook.add_to(json!({"payments": payments.len(), "new": new, "totalSompi": total})));
+        let (count, total) = (run.payments.len(), check::total(&run.payments).0.to_string());
+        println!("{}", outlook.add_to(json!({"payments": count, "new": new, "totalSompi": total})));
     }
     announce_waits(&outlook, new == 0 || options.allow_waiting)?;
     if options.check {
         return Ok(());
     }
-    confirm::ask("Send these payments?", options.yes || payments.iter().all(ListPayment::has_paid_id))?;
-
-    let began = Instant::now();
-    results.write(&payments)?;
-    let sent = send(&mut payer, &mut payments, witnesses).await;
-    results.write(&payments)?;
-    if sent.is_err() {
-        payer.check_not_moved().await?;
-    }
-    sent.context(
-        "the list was not sent completely. Run the same command again to continue; it pays nothing twice",
+    confirm::ask(
+        "Send these payments?",
+        is_agreed || options.yes || run.payments.iter().all(ListPayment::has_paid_id),
     )?;
-    // The report says what is still under way when the time is over.
-    let _ = tokio::time::timeout(timeout, follow(&mut payer, &mut payments, witnesses)).await;
-    known::confirm(&mut payments, &mut payer, witnesses).await;
-    voids::explain(&mut payments, &mut payer).await;
-    known::complete_fees(&mut payments, &mut payer.signers).await;
-    results.write(&payments)?;
-    let consolidations = known::consolidations(&payments, &mut payer.signers, since_daa_score).await;
-    let report = ListReport::of(&payments, consolidations.as_deref());
-    report.print(&outlook, &results.file, began.elapsed(), output);
-    if report.is_success(!timeout.is_zero()) {
+    if run.payer.source.needed > 1 && !run.collect_signatures(file, output)? {
         return Ok(());
     }
-    payer.check_not_moved().await?;
-    let open = payments
-        .iter()
-        .filter(|payment| !payment.is_settled())
-        .min_by_key(|payment| (payment.is_replaced, payment.is_under_way()));
-    let why = why(&mut payer, open.expect("a list that failed has a line that is not settled")).await;
-    bail!("not all payments are settled. {SAME_ID}\n{why}")
+    let waited = oldest.map_or(0, |seen| (now() + CLOCK_MARGIN_SECONDS).saturating_sub(seen.0));
+    // No consolidation before this DAA score was made for a line that is not settled yet.
+    let since_daa_score = outlook.daa_score.saturating_sub(waited * BLOCKS_A_SECOND);
+    run.send_and_report(file, (&outlook, since_daa_score), timeout.unwrap_or(TIMEOUT), output).await
 }
 
-/// Makes the checks that need the whole list, and shows the total.
-async fn check_and_show(
-    payments: &mut [ListPayment],
-    results: &Results,
-    payer: &mut Payer,
-    witnesses: Witnesses,
-    options: &Options,
-    consent: &Consent,
-) -> Result<CheckedList> {
-    if !options.allow_doubles {
-        lines::refuse(check::doubles(payments))?;
+impl Run<'_> {
+    /// Learns what the group has under each id, and returns since when it has the oldest line that is not settled.
+    async fn look_up(&mut self) -> Result<Option<UnixSeconds>> {
+        let progress = Progress::new();
+        progress.doing("checking which payments the group already has");
+        let former_sources = &self.payer.former_sources().await | &self.results.former_sources;
+        let oldest =
+            known::find(&mut self.payments, &mut self.payer, self.witnesses, &former_sources).await?;
+        self.compare_sent_lines().await?;
+        self.follow_replacements().await?;
+        known::check_paid(&mut self.payments).map(|()| oldest)
     }
-    let progress = Progress::new();
-    progress.doing("checking which payments the group already has");
-    let former_sources = &payer.former_sources().await | &results.former_sources;
-    let oldest = known::find(payments, payer, witnesses, &former_sources).await?;
-    lines::refuse(check::objections(payments))?;
-    if !consent.allow_repeats {
-        lines::refuse(repeats::other_ids::in_results(payments, &results.left))?;
-        lines::refuse(repeats::other_ids::in_group(payments, payer).await?)?;
-        lines::refuse(repeats::in_results(payments, &results.left))?;
-        lines::refuse(voids::replaced_twice(payments, &results.left, payer).await)?;
-        lines::refuse(voids::replaced_early(payments, payer).await)?;
-        lines::refuse(repeats::damaged(payments))?;
-        lines::refuse(repeats::in_group(payments, payer).await?)?;
-        lines::refuse(repeats::vanished(payments))?;
-        lines::refuse(repeats::named::in_recent_payments(payments, &mut payer.signers).await)?;
-        progress.doing("comparing the ids that a spreadsheet can change with the group's payments");
-        lines::refuse(repeats::in_history(payments, &mut payer.signers).await?)?;
-    }
-    lines::refuse(voids::unconfirmed(payments, payer, consent).await?)?;
-    if !payments.iter().all(ListPayment::has_paid_id) {
-        payer.check_not_moved().await?;
-    }
-    let outlook = check::outlook(payments, payer).await?;
-    drop(progress);
 
-    let addresses = BTreeSet::from_iter(payments.iter().map(|payment| &payment.request.recipient)).len();
-    let (count, total, network, group) =
-        (payments.len(), check::total(&*payments), payer.wallet.network, &payer.group);
-    let funds = match (outlook.balance, outlook.spendable) {
-        (balance, spendable) if balance == spendable => balance.to_string(),
-        (balance, spendable) => format!("{balance}, of which {spendable} can be spent now"),
-    };
-    eprintln!(
-        "{} to {} on {network}: {total}. The group {group} has {funds}.",
-        plural(count, "payment", "payments"),
-        plural(addresses, "address", "addresses")
-    );
-    let new: Vec<&ListPayment> = payments.iter().filter(|payment| payment.state.is_none()).collect();
-    if new.len() < count {
-        eprintln!(
-            "The group has {} of these ids already. {} new: {}.",
-            count - new.len(),
-            plural(new.len(), "is", "are"),
-            check::total(new.clone())
-        );
+    /// Updates existing results, and adds no line that is yet to be sent.
+    fn save_known(&self) -> Result<()> {
+        let known = self.payments.iter().filter(|it| it.state.is_some() || it.recorded != Recorded::Nothing);
+        if self.options.check || !self.results.file.exists() { Ok(()) } else { self.results.write(known) }
     }
-    let waited = oldest.map_or(0, |seen| (now() + CLOCK_MARGIN_SECONDS).saturating_sub(seen.0));
-    let since_daa_score = outlook.daa_score.saturating_sub(waited * BLOCKS_A_SECOND);
-    Ok(CheckedList { new: new.len(), outlook, since_daa_score })
+
+    /// Makes the checks that need the whole list, and shows the total.
+    async fn check_and_show(&mut self) -> Result<Outlook> {
+        let (Self { payer, payments, results, consent, .. }, progress) = (self, Progress::new());
+        if !consent.allow_repeats {
+            lines::refuse(repeats::other_ids::in_results(payments, &results.left))?;
+            lines::refuse(repeats::other_ids::in_group(payments, payer).await?)?;
+            lines::refuse(repeats::in_results(payments, &results.left))?;
+            lines::refuse(voids::replaced_twice(payments, &results.left, payer).await)?;
+            lines::refuse(voids::replaced_early(payments, payer).await)?;
+            lines::refuse(repeats::damaged(payments))?;
+            lines::refuse(repeats::in_group(payments, payer).await?)?;
+            lines::refuse(repeats::vanished(payments))?;
+            lines::refuse(repeats::named::in_recent_payments(payments, &mut payer.signers).await)?;
+            progress.doing("comparing the ids that a spreadsheet can change with the group's payments");
+            lines::refuse(repeats::in_history(payments, &mut payer.signers).await?)?;
+        }
+        lines::refuse(voids::unconfirmed(payments, payer, consent).await?)?;
+        if !payments.iter().all(ListPayment::has_paid_id) {
+            payer.check_not_moved().await?;
+        }
+        let outlook = check::outlook(payments, payer).await?;
+        drop(progress);
+
+        let addresses = BTreeSet::from_iter(payments.iter().map(|payment| &payment.request.recipient)).len();
+        let (count, total, network, group) =
+            (payments.len(), check::total(&*payments), payer.wallet.network, &payer.group);
+        let funds = match (outlook.balance, outlook.spendable) {
+            (balance, spendable) if balance == spendable => balance.to_string(),
+            (balance, spendable) => format!("{balance}, of which {spendable} can be spent now"),
+        };
+        eprintln!(
+            "{} to {} on {network}: {total}. The group {group} has {funds}.",
+            plural(count, "payment", "payments"),
+            plural(addresses, "address", "addresses")
+        );
+        let new: Vec<&ListPayment> = payments.iter().filter(|payment| payment.state.is_none()).collect();
+        if new.len() < count {
+            eprintln!(
+                "The group has {} of these ids already. {} new: {}.",
+                count - new.len(),
+                plural(new.len(), "is", "are"),
+                check::total(new.clone())
+            );
+        }
+        let earlier = Vec::from_iter(payments.iter().filter(|payment| payment.paid_earlier));
+        if !earlier.is_empty() {
+            let when = earlier.iter().filter_map(|it| it.since).max();
+            Progress::new().warn(format!(
+                "{} paid earlier, {}, and not again. If the ids recur in each list, add a new --name",
+                plural(earlier.len(), "line was", "lines were"),
+                when.map_or_else(
+                    || format!("as {} shows", results.file.display()),
+                    |at| format!("the last at {}", time(at))
+                )
+            ));
+        }
+        Ok(outlook)
+    }
+
+    /// Returns whether all new lines have enough signatures.
+    fn collect_signatures(&mut self, list: &Path, output: Output) -> Result<bool> {
+        let (file, needed) = (signatures_of(list), self.payer.source.needed);
+        let lacking = signatures::add(&file, &mut self.payments, &self.payer)?;
+        let Some(first) = lacking.first() else { return Ok(true) };
+        self.results.write(&self.payments)?;
+        match output {
+            Output::Json => {
+                println!("{}", json!({"unsigned": lacking.len(), "signatures": file.to_string_lossy()}))
+            }
+            Output::Text => println!(
+                "Nothing is sent yet: {needed} approvers must sign, and {} too few signatures, starting with line {first}.\n\
+                 Send {} to the next approver, who puts it beside their copy of the list, and runs: igra approve --file {}",
+                plural(lacking.len(), "line has", "lines have"),
+                file.display(),
+                shell_word(&list.file_name().unwrap_or_default().to_string_lossy())
+            ),
+        }
+        Ok(false)
+    }
+
+    async fn send_and_report(
+        self,
+        file: &Path,
+        (outlook, since_daa_score): (&Outlook, u64),
+        timeout: Duration,
+        output: Output,
+    ) -> Result<()> {
+        let Self { mut payer, mut payments, results, witnesses, .. } = self;
+        let began = Instant::now();
+        results.write(&payments)?;
+        let sent = send(&mut payer, &mut payments, witnesses).await;
+        results.write(&payments)?;
+        if sent.is_err() {
+            payer.check_not_moved().await?;
+        }
+        sent.context(
+            "the list was not sent completely. Run the same command again to continue; it pays nothing twice",
+        )?;
+        if payments.iter().all(|it| it.state.is_some()) && payer.source.needed > 1 {
+            // With the file, `igra approve` would sign the requests again, and approve no held payment.
+            fs::remove_file(signatures_of(file))?;
+        }
+        // The report says what is still under way when the time is over.
+        let _ = tokio::time::timeout(timeout, follow(&mut payer, &mut payments, witnesses)).await;
+        known::confirm(&mut payments, &mut payer, witnesses).await;
+        voids::explain(&mut payments, &mut payer).await;
+        known::complete_fees(&mut payments, &mut payer.signers).await;
+        results.write(&payments)?;
+        let consolidations = known::consolidations(&payments, &mut payer.signers, since_daa_score).await;
+        let report = ListReport::of(&payments, consolidations.as_deref());
+        report.print(outlook, &results.file, began.elapsed(), output);
+        let waiting = payments
+            .iter()
+            .filter(|it| matches!(it.state, Some(SessionState::Held | SessionState::Verified)));
+        if let Some(deadline) = waiting.filter_map(|it| it.deadline).min() {
+            Progress::new().warn(format!(
+                "the first pending line expires at {}. The source's `deadline` in the policy sets that time",
+                time(deadline)
+            ));
+        }
+        if report.is_success(!timeout.is_zero()) {
+            return Ok(());
+        }
+        payer.check_not_moved().await?;
+        let open = payments
+            .iter()
+            .filter(|payment| !payment.is_settled())
+            .min_by_key(|payment| payment.is_under_way());
+        let why = why(&mut payer, open.expect("a list that failed has a line that is not settled")).await;
+        let is_void = payments.iter().any(|it| it.state == Some(SessionState::Void));
+        let replace =
+            if is_void { " Remove the void lines, or replace them with --yes --correct." } else { "" };
+        bail!("not all payments are settled. {SAME_ID}{replace}\n{why}")
+    }
+}
+
+fn condition(text: &str) -> Result<(String, String)> {
+    let (column, value) = text.split_once('=').context("a condition must be COLUMN=VALUE")?;
+    Ok((column.to_owned(), value.to_owned()))
 }
 
 /// Says what the list will wait for. Fails for a wait that does not end by itself in time, unless `may_wait` is set.
@@ -245,9 +377,9 @@ fn announce_waits(Outlook { waits, .. }: &Outlook, may_wait: bool) -> Result<()>
 /// Lines that are under way are sent again too, because the member that accepted them may be gone.
 async fn send(payer: &mut Payer, payments: &mut [ListPayment], witnesses: Witnesses) -> Result<()> {
     let unpaid: Vec<&mut ListPayment> =
-        payments.iter_mut().filter(|payment| !payment.has_paid_id()).collect();
+        payments.iter_mut().filter(|payment| !payment.has_paid_id() && payment.is_signed(payer)).collect();
     let bar = Bar::new("sent", unpaid.len());
-    let signed = |payment: &&mut ListPayment| payer.source.sign(payer.wallet, payment.request.clone());
+    let signed = |payment: &&mut ListPayment| payment.signed(&payer.source, payer.wallet);
     let answered = |payment: &mut ListPayment, answer: Result<Receipt, Refusal>| {
         match answer {
             Ok(receipt) => witnesses.hear(payment, receipt.into()),

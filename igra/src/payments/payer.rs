@@ -22,7 +22,7 @@ use crate::{
 /// Which wallet pays, and by which rule.
 #[derive(Args, Debug)]
 pub struct PayerFlags {
-    /// The source in the policy under which you request the payment [default: the only source]
+    /// The source in the policy under which you request the payment [default: the only one that you can use]
     #[arg(long, value_name = "NAME")]
     pub source: Option<String>,
     /// Without Kubernetes: the GroupPolicy's manifest, or a signer's policy.yaml. `pay` needs none with --connection

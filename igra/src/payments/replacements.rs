@@ -47,6 +47,10 @@ pub fn id_after(old: &str) -> String {
     if readable.len() <= ID_BYTES { readable } else { format!("{}{SUFFIX}", blake3::hash(old.as_bytes())) }
 }
 
+pub fn is_replacement(id: &str) -> bool {
+    id.ends_with(SUFFIX)
+}
+
 /// The ids that this one replaces, the latest first, as far as they are not hashed.
 pub fn ids_before(id: &str) -> impl Iterator<Item = &str> {
     std::iter::successors(id.strip_suffix(SUFFIX), |&id| id.strip_suffix(SUFFIX))

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use anyhow::{Context, Result, bail, ensure};
 use hex::FromHex;
 use igra_api::Open;
-use igra_config::PublicKey;
+use igra_config::{ApiSource, PublicKey};
 use igra_crds::SignerGroup;
 use igra_events::{ApprovalJson, Request, RequestJson, SignedRequest};
 use igra_group::{GroupId, Network};
@@ -25,6 +25,8 @@ pub struct Source {
     pub name: String,
     /// How many approvers must sign.
     pub needed: usize,
+    /// Whether only this person's key has selected it among several.
+    pub is_inferred: bool,
     /// Whether it takes PaymentRequests.
     pub without_token: bool,
     /// This person's name in the policy, and the key.
@@ -46,23 +48,28 @@ impl Wallet {
 }
 
 impl Source {
-    /// Finds the source by its name, or takes the only one. This person must be allowed to sign for it.
+    /// Finds the source by its name, or takes the only one that this person can use.
     pub fn choose(rules: &Rules, wanted: Option<&str>, key: Option<ApproverKey>) -> Result<Self> {
         let name = &rules.name;
-        let mut sources = rules.sources().filter(|(name, _)| wanted.is_none_or(|wanted| *name == wanted));
-        let (source, api) = sources.next().with_context(|| match wanted {
+        let mut sources =
+            Vec::from_iter(rules.sources().filter(|(name, _)| wanted.is_none_or(|wanted| *name == wanted)));
+        let public_key = key.as_ref().map(ApproverKey::public_key);
+        let me = rules.policy.approvers.iter().find(|it| Some(&it.public_key) == public_key.as_ref());
+        let is_mine = |api: &ApiSource| me.is_some_and(|me| api.approvers.contains(&me.name));
+        let is_inferred = sources.len() > 1;
+        if sources.iter().any(|(_, api)| is_mine(api)) {
+            sources.retain(|(_, api)| is_mine(api) || api.trust_ingress);
+        }
+        let (source, api) = sources.pop().with_context(|| match wanted {
             Some(wanted) => format!("the policy {name} has no source {wanted} for payment requests"),
             None => format!("the policy {name} has no source for payment requests"),
         })?;
-        // The same id under another source is another payment, so the source must not depend on who asks.
         ensure!(
-            sources.next().is_none(),
+            sources.is_empty(),
             "the policy has several sources, and the same id can be paid once under each of them: choose \
              one with --source"
         );
-        let public_key = key.as_ref().map(ApproverKey::public_key);
-        let me = rules.policy.approvers.iter().find(|it| Some(&it.public_key) == public_key.as_ref());
-        let me = me.map(|me| me.name.clone()).filter(|me| api.approvers.contains(me));
+        let me = me.filter(|_| is_mine(api)).map(|me| me.name.clone());
         if me.is_none() && !api.trust_ingress {
             ensure!(
                 !rules.is_for_surplus(),
@@ -80,6 +87,7 @@ impl Source {
         }
         Ok(Self {
             name: source.clone(),
+            is_inferred,
             without_token: api.without_token,
             needed: usize::from(api.approvals),
             signer: if api.trust_ingress { None } else { me.zip(key) },

@@ -45,6 +45,12 @@ impl Past {
         past
     }
 
+    pub fn of(views: &[EventAnswer]) -> Self {
+        let mut past = Self::default();
+        views.iter().zip(0..).for_each(|(view, member): (_, usize)| past.note(&member.to_string(), view));
+        past
+    }
+
     /// Keeps one member's view.
     pub fn note(&mut self, member: &str, event: &EventAnswer) {
         (self.is_used, self.has_response) = (true, true);

@@ -1,8 +1,11 @@
 //! Reads the members' views of one payment, and finds the end on which enough of them agree.
 
-use anyhow::Result;
-use igra_api::{ErrorCode, EventAnswer, routes};
+use std::collections::HashMap;
+
+use anyhow::{Context, Result};
+use igra_api::{ErrorCode, EventAnswer, Lookup, routes, rpc};
 use igra_core::SessionState;
+use igra_events::limits::MAX_SUBMISSIONS;
 use igra_tx::EventKey;
 
 use crate::connect::{Round, Signer, ask_each, is_refusal};
@@ -25,6 +28,42 @@ pub async fn other_views(signers: &mut [Signer], key: EventKey) -> Vec<EventAnsw
 /// Each member's view, in the order of the signers.
 pub async fn views_of(signers: &mut [Signer], key: EventKey) -> Vec<Result<Option<EventAnswer>>> {
     ask_each(signers, async |signer| view_of(signer, key).await).await
+}
+
+/// For each key, the views of the members that have it. Also returns how many members have responded for all keys, and
+/// fails if none has.
+pub async fn views_of_many(
+    signers: &mut [Signer],
+    keys: &[EventKey],
+) -> Result<(Vec<Vec<EventAnswer>>, usize)> {
+    let (mut all, mut responded) = (Vec::with_capacity(keys.len()), signers.len());
+    for part in keys.chunks(Lookup::MOST) {
+        let round = Round::needing_majority_of(signers.len());
+        let responses = round.ask_each(signers, async |signer| look_up(signer, part).await).await;
+        let (responses, mut errors): (Vec<_>, Vec<_>) = responses.into_iter().partition(Result::is_ok);
+        if responses.is_empty() {
+            errors.pop().context("no member can be asked")??;
+        }
+        let responses = Vec::from_iter(responses.into_iter().flatten());
+        responded = responded.min(responses.len());
+        all.extend(part.iter().map(|key| responses.iter().filter_map(|it| it.get(key).cloned()).collect()));
+    }
+    Ok((all, responded))
+}
+
+async fn look_up(signer: &mut Signer, keys: &[EventKey]) -> Result<HashMap<EventKey, EventAnswer>> {
+    let mut events = Vec::new();
+    match signer.call(routes::LOOKUP, &Lookup::new(keys.to_vec())).await {
+        // A member of 0.4 lacks the route.
+        Err(error) if is_refusal(&error, ErrorCode::NotFound) => {
+            for part in keys.chunks(MAX_SUBMISSIONS) {
+                let params = Vec::from_iter(part.iter().copied().map(rpc::ByEvent::new));
+                events.extend(signer.batch(&rpc::STATUS, &params).await?.into_iter().flatten());
+            }
+        }
+        page => events = page?.events,
+    }
+    Ok(events.into_iter().map(|event| (event.event, event)).collect())
 }
 
 /// The first view with an end that `needed` members show: a void, or a payment by one transaction.

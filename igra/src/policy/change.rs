@@ -110,6 +110,16 @@ impl Change {
         Ok(())
     }
 
+    pub fn lacks_source(&self, name: &str) -> bool {
+        self.rules.sources.iter().all(|source| source.name != name)
+    }
+
+    pub fn add_source(&mut self, name: &str, approver: &str) -> Result<()> {
+        let source = serde_json::json!({"name": name, "api": {"approvers": [approver]}});
+        add(&mut self.spec()["sources"], serde_yaml::to_value(source)?);
+        Ok(())
+    }
+
     /// Lets the approver sign the requests of a source, by default those of the only one.
     pub fn add_to_source(&mut self, source: Option<&str>, approver: &str) -> Result<()> {
         let sources =

@@ -44,6 +44,21 @@ pub struct RequestQuery {
     pub id: String,
 }
 
+/// The payment requests to look up.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct Lookup {
+    /// At most 400 event keys.
+    #[schemars(length(max = Lookup::MOST))]
+    pub events: Vec<EventKey>,
+}
+
+impl Lookup {
+    /// The most keys of one request.
+    pub const MOST: usize = 400;
+}
+
 /// The response to a submitted payment request or bridge message.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
 #[non_exhaustive]

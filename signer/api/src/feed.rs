@@ -115,6 +115,14 @@ pub struct FeedItem {
     #[new(default)]
     #[serde(default, skip_serializing_if = "is_default")]
     pub reserve: bool,
+    /// The approvers who signed the request, by their names in the policy. Absent if this member knows of none.
+    #[new(default)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub requested_by: Vec<String>,
+    /// The people who approved the payment while it was held. Absent if this member knows of none.
+    #[new(default)]
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub approved_by: Vec<String>,
 }
 
 /// How a deposit arrived.

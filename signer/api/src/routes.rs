@@ -18,10 +18,10 @@ use crate::{
     AcceptedTokens, AccountDeposits, AdminRequest, AuditPage, AuditQuery, Budgets, Capacity, ClearHalt,
     CommandReceipt, Compaction, ConsolidationQuery, Consolidations, DepositsQuery, EventAnswer, EventPage,
     EventQuery, FeedPage, FeedQuery, GroupAnswer, HaltAnswer, Health, HistoryComplete, HistoryPage,
-    HistoryQuery, HistoryUpload, Identity, ImportReceipt, LastBackup, PolicyAnswer, PolicyConfirmation,
-    ProvisionalPage, ProvisionalQuery, Receipt, RequestImport, RequestQuery, RulingReceipt, SavedStop, Seal,
-    SealRequest, Simulated, Stops, StoreCopy, SuccessorConfirmation, UnpaidIds, Verbatim, WalletActivity,
-    WalletAnswer,
+    HistoryQuery, HistoryUpload, Identity, ImportReceipt, LastBackup, Lookup, PolicyAnswer,
+    PolicyConfirmation, ProvisionalPage, ProvisionalQuery, Receipt, RequestImport, RequestQuery,
+    RulingReceipt, RulingReceipts, Rulings, SavedStop, Seal, SealRequest, Simulated, Stops, StoreCopy,
+    SuccessorConfirmation, UnpaidIds, Verbatim, WalletActivity, WalletAnswer,
 };
 
 /// Defines a constant for each route, and [`all`]. After its path, a route has its [`Callers`] and its [`Priority`].
@@ -56,6 +56,8 @@ routes! {
     EVENT: GET "/v1/events/{key}", With(Read), Read, () => EventAnswer;
     /// Returns a payment request by its source and id. A 404 means only that this member does not have it
     REQUEST: GET "/v1/request", With(Read), Read, RequestQuery => EventAnswer;
+    /// Returns those of many payment requests that this member has
+    LOOKUP: POST "/v1/lookup", With(Read), Read, Lookup => EventPage;
     /// Lists final payments, fees and deposits, in chain order
     FEED: GET "/v1/feed", With(Read), Read, FeedQuery => FeedPage;
     /// Lists payments and deposits before they are final, and shows which of them were undone
@@ -72,6 +74,8 @@ routes! {
     PAID: POST "/v1/events/{key}/paid", With(Admin), AdminCommand, AdminRequest => EventAnswer;
     /// Submits an approver's approval of a held payment, or a guardian's veto or freeze
     RULE: POST "/v1/rulings", Everybody, AdminCommand, Ruling => RulingReceipt;
+    /// Submits many approvals or vetoes of one person, up to the first invalid signature
+    RULE_MANY: POST "/v1/rulings/batch", Everybody, AdminCommand, Rulings => RulingReceipts;
     /// Lists the vetoes and freezes in force, and which members have them
     STOPS: GET "/v1/rulings", With(Read), Read, () => Stops;
     /// Restores a saved veto or freeze that a guardian signed with a former key

@@ -1,7 +1,7 @@
 //! The responses about approvals of held payments, and about guardians' vetoes and freezes.
 
 use derive_new::new;
-use igra_core::StopView;
+use igra_core::{Ruling, StopView};
 use igra_group::Digest;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -19,6 +19,29 @@ pub struct RulingReceipt {
     /// For a recently signed veto or freeze: the response of `GET /v1/rulings`, so that the guardian needs no token.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub shown: Option<Stops>,
+}
+
+/// Signed approvals or vetoes.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct Rulings {
+    /// At most 256.
+    #[schemars(length(max = Rulings::MOST))]
+    pub rulings: Vec<Ruling>,
+}
+
+impl Rulings {
+    /// The most approvals or vetoes of one request.
+    pub const MOST: usize = 256;
+}
+
+/// The response to many approvals or vetoes.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
+#[non_exhaustive]
+pub struct RulingReceipts {
+    /// For each in order: null if this member has it now, and otherwise why not.
+    pub refusals: Vec<Option<String>>,
 }
 
 /// The vetoes and freezes that are in force at this member.

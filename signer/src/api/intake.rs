@@ -32,7 +32,8 @@ impl Api {
             .and_then(|submission| self.verify(submission))
             .inspect_err(|_| self.metrics.event(EventOutcome::Invalid))?;
         let (key, source, id) = (event.payment.event, event.source.clone(), event.evidence.request_id());
-        let recipient = event.payment.recipient.clone();
+        let (recipient, amount, deadline) =
+            (event.payment.recipient.clone(), event.payment.amount, event.deadline);
         let submitted = self.handle.submit(event).await;
         if matches!(submitted, Err(NoAnswer::Moved)) {
             let group = self.handle.group().await?;
@@ -69,7 +70,16 @@ impl Api {
             Intake::Replayed { first } => {
                 self.metrics.event(EventOutcome::Replayed);
                 tracing::warn!(event = %key, caller, "a client sent a known request id with different content");
-                Err(replayed(key, first, session.as_deref()))
+                let differs = session.as_deref().and_then(|old| {
+                    let fields = [
+                        ("amount", old.amount? != amount),
+                        ("recipient", old.recipient != recipient.to_address(self.identity.network)),
+                        ("deadline", old.own_deadline != deadline),
+                        ("memo", true),
+                    ];
+                    fields.into_iter().find_map(|(field, differs)| differs.then_some(field))
+                });
+                Err(replayed(key, first, session.as_deref(), differs))
             }
             Intake::Full { waiting } => {
                 tracing::warn!(
@@ -109,8 +119,16 @@ fn payment_unknown(key: EventKey, transaction: TransactionId) -> ApiError {
         .with("transaction", transaction.to_string())
 }
 
-fn replayed(key: EventKey, first: PayloadHash, session: Option<&SessionView>) -> ApiError {
-    let message = "this id was already used with a different payload, and only the first request counts";
+fn replayed(
+    key: EventKey,
+    first: PayloadHash,
+    session: Option<&SessionView>,
+    differs: Option<&str>,
+) -> ApiError {
+    let message = format!(
+        "this id was already used with a different {}, and only the first request counts",
+        differs.unwrap_or("payload")
+    );
     let error = ApiError::new(StatusCode::CONFLICT, ErrorCode::EventReplayed, message)
         .with("event", key.to_string())
         .with("firstPayload", first.to_string());

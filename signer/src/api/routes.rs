@@ -5,6 +5,7 @@ pub(crate) mod approvals_and_vetoes;
 pub(crate) mod audit;
 pub(crate) mod authorized;
 pub(crate) mod backups;
+mod body;
 pub(crate) mod challenges;
 pub(crate) mod confirm_policy;
 pub(crate) mod cursor;
@@ -77,6 +78,9 @@ pub(super) fn router() -> Router<Shared> {
         serve(routes::LOST, admin_commands::coins_lost),
         serve(routes::PAID, admin_commands::event_paid),
         serve(routes::RULE, approvals_and_vetoes::submit),
+        serve(routes::RULE_MANY, approvals_and_vetoes::submit_many)
+            .layer(DefaultBodyLimit::max(super::MAX_BATCH_BYTES)),
+        serve(routes::LOOKUP, events::look_up),
         serve(routes::STOPS, approvals_and_vetoes::list),
         serve(routes::RESTORE_STOP, approvals_and_vetoes::restore),
         serve(routes::CHALLENGE, signed_commands::challenge),

@@ -25,8 +25,8 @@ pub(super) const EXAMPLES: &str = "Examples:
 
 The token is shown once, on stderr, and is not stored: give it to the person or application that needs it. Its entry
 contains only the token's hash, so every member's pod may read the file. --add-to creates the file if it does not
-exist, and changes nothing if the name is taken or the file has any other error. Without --add-to, the entry is
-printed.
+exist, and changes nothing if the name is taken or the file has any other error. With --add-to, a redirected stdout gets the
+token too, and without it the entry.
 
 Roles: submit may send payment requests, read has read-only access, halt may halt any member and do nothing else,
 and admin may do everything on one member. Commands that use the local signer's socket need no token.";
@@ -70,6 +70,8 @@ impl NewToken {
                 }
                 if file.is_none() {
                     print!("{}", serde_yaml::to_string(&[&entry])?);
+                } else if !existing && !std::io::IsTerminal::is_terminal(&std::io::stdout()) {
+                    println!("{}", *token);
                 }
             }
             Output::Json => println!("{}", serde_json::json!({"token": *token, "entry": entry})),

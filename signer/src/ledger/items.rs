@@ -56,7 +56,9 @@ impl Ledger {
                     item(FeedItemKind::Paid, payment.as_ref().map(|it| it.amount), place, time)
                 }
             };
-            items.push(self.of_event(named, event, self.request_for_display(event)?, end.as_ref()));
+            let mut named = self.of_event(named, event, self.request_for_display(event)?, end.as_ref());
+            named.approved_by = self.approvers(event)?;
+            items.push(named);
         }
         let fee = self.fee(&stored, booked, &payments);
         if !stored.spends.is_empty() && fee != Some(Sompi::ZERO) {
@@ -96,8 +98,12 @@ impl Ledger {
         item.reserve =
             item.kind == FeedItemKind::Paid && payment.is_some_and(|paid| self.is_reserve(&paid.recipient));
         // Other members may have paid another request with this id.
-        item.memo =
-            asked.filter(|asked| end.is_some_and(|end| end.fits(&asked.payment))).map(|asked| asked.memo);
+        if let Some(asked) = asked.filter(|asked| end.is_some_and(|end| end.fits(&asked.payment))) {
+            let signed = igra_events::SignedRequest::decode(&asked.evidence.bytes).ok();
+            item.requested_by =
+                signed.into_iter().flat_map(|it| it.approvals).map(|it| it.approver).collect();
+            item.memo = Some(asked.memo);
+        }
         item
     }
 

@@ -23,6 +23,14 @@ impl Ledger {
         })
     }
 
+    /// The people who have approved a held payment, by their names in the policy.
+    pub(super) fn approvers(&self, event: &EventKey) -> Result<Vec<String>, LedgerError> {
+        let prefix = rows::approvers_of(event);
+        let found = self.store.ledger_rows(&prefix);
+        let found = found.take_while(|row| !row.as_ref().is_ok_and(|(key, _)| !key.starts_with(&prefix)));
+        found.map(|row| rows::decode(&row?.1)).collect()
+    }
+
     /// Keeps requests from the audit log of a lost database.
     pub(crate) fn import(&self, events: &[VerifiedEvent]) -> Result<(), LedgerError> {
         let row =

@@ -56,6 +56,8 @@ const TAKEN: u8 = b't';
 const VIA: u8 = b'v';
 /// By event key: the number of the audit entry with a rejection. See [`super::rejections`].
 const REJECTION: u8 = b'x';
+/// By event key and name: the name of a person who has approved the held payment.
+const APPROVER: u8 = b'y';
 
 /// A transaction's position in the ledger. It is the same at every member.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -177,6 +179,10 @@ pub(super) fn deposits_to(address: &Script) -> Vec<u8> {
 
 pub(super) fn deposits_by(transaction: &TransactionId) -> Vec<u8> {
     [&[ORIGIN], transaction.as_bytes().as_slice()].concat()
+}
+
+pub(super) fn approvers_of(event: &EventKey) -> Vec<u8> {
+    [&[APPROVER], event.as_bytes().as_slice()].concat()
 }
 
 pub(super) fn rejection(event: &EventKey) -> Vec<u8> {

@@ -123,6 +123,12 @@ impl LedgerWriter {
                 draft.changes.extend(messages::row_of(event));
                 return Ok(());
             }
+            AuditFact::Ruled { ref by, ref ruling, .. } => {
+                let approved = ruling.says.event().filter(|_| !ruling.says.is_stop());
+                let key = approved.map(|event| [&rows::approvers_of(&event), by.as_bytes()].concat());
+                draft.changes.extend(key.map(|key| (key, Some(rows::encode(&by.to_string())))));
+                return Ok(());
+            }
             AuditFact::Deposited { transaction, .. } => {
                 draft.state.deposits.retain(|(known, _)| *known != transaction);
                 draft.state.deposits.push_front((transaction, entry.utc.0));

@@ -167,6 +167,16 @@ impl ApiHandle {
         self.run(|signer, turn| signer.input(input, turn).map_or(Ok(()), Err)).await
     }
 
+    pub(crate) async fn admin_commands(
+        &self,
+        inputs: Vec<Input>,
+    ) -> Result<Vec<Result<(), Ignored>>, NoAnswer> {
+        self.run(|signer, turn| {
+            inputs.into_iter().map(|it| signer.input(it, turn).map_or(Ok(()), Err)).collect()
+        })
+        .await
+    }
+
     /// Calls a function in the loop. Its result is returned only after all writes of that turn are committed.
     pub(crate) async fn run<T: Send + 'static>(
         &self,

@@ -48,3 +48,4 @@ pub use memory::SHORTEST_MEMORY;
 pub use node::{Node, NodeOptions, NodeState, Reorganisation, Seen, Utxo};
 pub use service::Service;
 pub use testbed::{Profile, Testbed, TestbedOptions, start_secured};
+pub use up::fresh_address;

@@ -79,6 +79,8 @@ pub struct TestbedOptions {
     pub consolidates: bool,
     /// Further rules. Spending limits and approval tiers replace those of the profile.
     pub policy: PolicyFile,
+    /// Changes a signed policy before its owners sign it. Its rules may name them as approvers.
+    pub amend: fn(&mut PolicyFile),
     /// A funded reserve in the policy. The control group has none.
     pub reserve: Option<ReserveOptions>,
 }
@@ -114,6 +116,7 @@ impl TestbedOptions {
             control_signer_bin: None,
             consolidates: false,
             policy: PolicyFile::default(),
+            amend: |_| (),
             reserve: None,
         }
     }
@@ -163,7 +166,7 @@ impl Testbed {
             let mut depths = profile.depths();
             depths.final_ = options.final_depth.unwrap_or(depths.final_);
             for fleet in std::iter::once(&mut testbed.fleet).chain(&mut testbed.control) {
-                start_signers(fleet, options, depths, |_| ()).await?;
+                start_signers(fleet, options, depths).await?;
             }
             eprintln!("  depositing the funds, and mining until they can be spent");
             testbed.fund(options.funds).await?;
@@ -274,12 +277,10 @@ pub(crate) fn igra_pay(fleet: &Fleet) -> anyhow::Result<Command> {
     Ok(pay)
 }
 
-/// `amend` changes a signed policy before its owners sign it.
 pub(crate) async fn start_signers(
     fleet: &mut Fleet,
     options: &TestbedOptions,
     depths: Depths,
-    amend: fn(&mut PolicyFile),
 ) -> anyhow::Result<()> {
     for signer in &fleet.signers {
         fleet.group = signer.change_config(|config| config.depths = depths)?.group()?;
@@ -290,7 +291,7 @@ pub(crate) async fn start_signers(
         options.funds.saturating_add(options.reserve.as_ref().map_or(Sompi::ZERO, |it| it.funds));
     match options.profile {
         Profile::Quick => fleet.start_signers()?,
-        Profile::Production | Profile::Prepared => start_amended(fleet, daily_limit, amend).await?,
+        Profile::Production | Profile::Prepared => start_amended(fleet, daily_limit, options.amend).await?,
     }
     fleet.await_ready(READY_WITHIN).await
 }

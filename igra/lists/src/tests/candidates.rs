@@ -176,7 +176,7 @@ proptest! {
 
 /// The requests of a list without ids, or its first error. `%` stands for a second address.
 pub(super) fn paid(text: &str) -> Result<Vec<Request>, String> {
-    let options = Options { name: Some("may".to_owned()), decimal_mark: None };
+    let options = Options { name: Some("may".to_owned()), decimal_mark: None, ..Options::default() };
     let list =
         list((text.replace('%', &to(4)) + "\n").as_bytes(), &options).map_err(|error| error.to_string())?;
     list.lines

@@ -47,6 +47,8 @@ proptest! {
         place in 0..4_usize,
         separator in "[,;\t|]",
     ) {
+        // The list then has ids of its own.
+        prop_assume!(added != "id");
         let rows = [["wallet", amount.as_str(), "Status"], ["@", "100", "ok"], ["%", "3.25", "ok"]];
         let before = paid(&rows.map(|row| row.join(separator.as_str())).join("\n")).unwrap();
         let wider = rows.iter().zip([&added, &first, &second]).map(|(row, field)| {
@@ -183,7 +185,7 @@ fn follow_advice(text: &str, names: &[&str], flags: &Flags) {
         let mut more = flags.clone();
         assert!(more.insert(flag, value.to_owned()).is_none(), "{text}{flags:?}: {first}");
         let next = refusal(text, &more).unwrap_or_default();
-        let is_about_flag = ["header or letter", "omit --name", "only one of"].iter().any(|words| next.contains(words))
+        let is_about_flag = ["header or letter", "only one of"].iter().any(|words| next.contains(words))
             // Of two candidates, one may have another unit.
             || (next.contains("has another unit") && !first.contains("may both have"));
         assert!(next != first && !is_about_flag, "{text}{first}\n{more:?}: {next}");
@@ -207,7 +209,13 @@ fn reading(text: &str, flags: &Flags) -> Result<Reading, ListError> {
         amount_column: value("--amount-column"),
         id_column: value("--id-column"),
     };
-    read(text.as_bytes(), "desk", Network::Simnet, &Options { name: value("--name"), decimal_mark }, &choice)
+    read(
+        text.as_bytes(),
+        "desk",
+        Network::Simnet,
+        &Options { name: value("--name"), decimal_mark, ..Options::default() },
+        &choice,
+    )
 }
 
 fn money(requests: &[Request]) -> Vec<(&str, &str, Sompi)> {

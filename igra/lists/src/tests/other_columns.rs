@@ -49,24 +49,96 @@ fn a_column_of_what_is_owed_is_a_second_candidate() {
 }
 
 #[test]
-fn a_status_objects_to_a_refused_line_and_to_a_paid_one_among_open_ones() {
-    for (name, statuses, lines) in [
-        ("status", ["approved", "Rejected", "CANCELLED_BY_USER"], vec![3, 4]),
-        ("State", ["failed", "on hold", "Not approved"], vec![2, 3, 4]),
-        ("状态", ["审核通过", "已拒绝", "已完成"], vec![3, 4]),
-        ("payoutStatus", ["Paid on 2026-05-01", "", "not paid"], vec![2]),
-        ("status", ["completed", "sent", "paid"], vec![]),
-        ("status", ["pending", "unpaid", "partly paid"], vec![]),
-        ("KYC status", ["completed", "pending", "denied"], vec![4]),
-        ("Task", ["failed", "done", "open"], vec![]),
+fn new_lines_that_differ_in_a_status_or_in_yes_and_no_stop_the_list_whatever_the_words() {
+    for (name, values, is_stopped) in [
+        ("Status", ["Approved", "Draft", "Approved"], true),
+        ("State", ["go", "go", "ask Olaf"], true),
+        ("状态", ["审核通过", "已拒绝", "已完成"], true),
+        ("Approval", ["Approved", "Rejected", "Approved"], true),
+        ("Approved", ["yes", "no", "yes"], true),
+        ("Freigabe", ["Ja", "", "Ja"], true),
+        ("OK?", ["x", "x", ""], true),
+        ("Paid", ["FALSE", "TRUE", "FALSE"], true),
+        ("Paid on", ["", "2027-01-02", ""], true),
+        ("Check", ["Approved", "Pending", "Approved"], true),
+        ("risk_decision", ["PASS", "MANUAL_REVIEW", "PASS"], true),
+        ("承認", ["○", "×", "○"], true),
+        ("Zahlsperre", ["", "R", ""], true),
+        ("Zatwierdził", ["anna", "bo", ""], true),
+        ("Bonus", ["", "2.5", ""], false),
+        ("Approval date", ["2026-12-01", "2026-11-01", "2026-10-01"], false),
+        ("status", ["on hold", "On hold", "on hold"], true),
+        ("status", ["Approved", "approved", "APPROVED"], false),
+        ("status", ["paid", "paid", "paid"], false),
+        ("Approved", ["yes", "yes", "yes"], false),
+        ("Last paid", ["2026-12-01", "2026-11-01", "2026-10-01"], false),
+        ("Department", ["Sales", "Support", "Sales"], false),
+        ("Approved by", ["anna", "bo", "anna"], false),
     ] {
-        let rows = statuses.iter().enumerate().map(|(at, status)| format!("p{at};{};2;{status}\n", to(3)));
-        let text = format!("id;address;amount;{name}\n{}", String::from_iter(rows));
+        let objections = with_column(name, values, &[]).statuses.objections(|_| Standing::New);
 
-        let reading = read(text.as_bytes(), "desk", Network::Simnet, &Options::default(), &Choice::default());
-
-        assert_eq!(Vec::from_iter(reading.unwrap().objections.into_keys()), lines, "{text}");
+        assert_eq!(objections.len(), usize::from(is_stopped), "{name} {values:?}");
+        assert!(with_column(name, values, &[("D", "*")]).statuses.objections(|_| Standing::New).is_empty());
     }
+}
+
+#[test]
+fn a_new_line_is_compared_with_the_unpaid_lines_that_its_own_list_has_sent() {
+    for (values, earlier, is_stopped) in [
+        (["Approved", "Approved", "Draft"], Standing::Sent, true),
+        (["completed", "sent", "pending"], Standing::Sent, false),
+        (["processing", "completed", "pending"], Standing::Other, false),
+        (["pending", "pending", "completed"], Standing::Other, true),
+    ] {
+        let standing = |line| if line == 4 { Standing::New } else { earlier };
+
+        let objections = with_column("status", values, &[]).statuses.objections(standing);
+
+        assert_eq!(objections.len(), usize::from(is_stopped), "{values:?}");
+    }
+}
+
+#[test]
+fn a_line_that_waits_stops_the_list_once_it_is_marked() {
+    for (values, is_stopped) in [(["yes", "no", "yes"], true), (["yes", "yes", "yes"], false)] {
+        let objections = with_column("Approved", values, &[]).statuses.objections(|_| Standing::Open);
+
+        assert_eq!(objections.len(), usize::from(is_stopped), "{values:?}");
+    }
+}
+
+#[test]
+fn a_condition_selects_lines_and_the_footer_still_counts_all() {
+    for (conditions, lines) in [
+        (vec![("status", "approved")], vec![2]),
+        (vec![("Status", "Approved"), ("D", "")], vec![2, 4]),
+        (vec![("status", "(filled)")], vec![2, 3]),
+        (vec![("status", "*"), ("id", "p1")], vec![3]),
+    ] {
+        let list = with_column("Status", ["Approved", "Draft", ""], &conditions).list;
+
+        assert_eq!(Vec::from_iter(list.lines.iter().map(|line| line.number)), lines);
+        assert!(list.lines.iter().all(|line| line.request.is_ok()));
+    }
+}
+
+fn with_column(name: &str, values: [&str; 3], conditions: &[(&str, &str)]) -> Reading {
+    let rows = values.iter().enumerate().map(|(at, value)| {
+        format!(
+            "p{at};{};2;{value}
+",
+            to(3)
+        )
+    });
+    let text = format!(
+        "id;address;amount;{name}
+{}Total;;6;
+",
+        String::from_iter(rows)
+    );
+    let conditions = conditions.iter().map(|(name, value)| (name.to_string(), value.to_string())).collect();
+    let options = Options { conditions, ..Options::default() };
+    read(text.as_bytes(), "desk", Network::Simnet, &options, &Choice::default()).unwrap()
 }
 
 #[test]

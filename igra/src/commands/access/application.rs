@@ -38,7 +38,7 @@ pub struct Application {
     /// The source in the policy under which the application requests payments [default: the only source]
     #[arg(long, value_name = "NAME", requires = "out")]
     source: Option<String>,
-    /// Also add the application's key to this policy file, as an approver of its source
+    /// Also add the application's key to this policy file, as an approver of its source, which may be new
     #[arg(long, value_name = "FILE", requires = "out")]
     policy: Option<PathBuf>,
     /// The URL at which the application reaches a member; repeat for more [default: its pod's name, or its host in --config]
@@ -104,7 +104,10 @@ impl Application {
         let mut change = Change::of(file)?;
         change.check_group(connection.group_id)?;
         change.add_approver(&approver)?;
-        change.add_to_source(connection.source.as_deref(), &approver.name)?;
+        match connection.source.as_deref() {
+            Some(source) if change.lacks_source(source) => change.add_source(source, &approver.name)?,
+            source => change.add_to_source(source, &approver.name)?,
+        }
         change.check().map(Some)
     }
 

@@ -3,12 +3,15 @@
 use std::time::Duration;
 
 use anyhow::{Context, Result, ensure};
-use igra_api::{ErrorCode, EventAnswer};
+use igra_api::EventAnswer;
 use igra_core::{DenialCode, SessionState};
-use igra_events::{command::Command, event_key};
+use igra_events::event_key;
 
 use crate::{
-    connect::{Failures, Signer, Target, admin_commands, is_refusal},
+    connect::{
+        Failures, Target,
+        admin_commands::{self, Cancel},
+    },
     members::replies::check_separate,
     payments::{
         Payer,
@@ -118,21 +121,18 @@ async fn cancel(
     progress: &Progress,
 ) -> Result<(usize, Failures)> {
     let event = event_key(payer.wallet.network, &payer.source.name, old);
-    let request = Some((payer.source.name.clone(), old.to_owned()));
-    let command = Command::Cancel { event, reason: reason_for(&id_after(old)), request };
+    let cancel = Cancel {
+        event,
+        reason: reason_for(&id_after(old)),
+        request: (payer.source.name.clone(), old.to_owned()),
+    };
     let mut members = target.administered(&[]).await?;
     members.warn_of_others(progress, &format!("may have to cancel {old} too"));
-    let signers = &mut members.signers;
-    let commands = signers.iter_mut().map(|signer| (signer, command.clone())).collect();
-    let answers = admin_commands::send(commands, payer.wallet.group, || Ok(payer.source.key())).await?;
-    let (mut cancelled, mut failures) = (Vec::new(), Failures::default());
-    for (Signer { member, .. }, answer) in signers.iter().zip(answers) {
-        match answer {
-            Err(error) if is_refusal(&error, ErrorCode::GroupMoved) => return Err(error),
-            Err(error) => failures.add(member, error),
-            Ok(()) => cancelled.push(member.as_str()),
-        }
-    }
+    let (cancelled, failures) =
+        admin_commands::cancel_all(&mut members.signers, &[cancel], payer.wallet.group, || {
+            Ok(payer.source.key())
+        })
+        .await?;
     failures.print(progress);
     if !cancelled.is_empty() {
         progress.done(format!("{old} is cancelled at {}", cancelled.join(", ")));

@@ -3,8 +3,9 @@
 use anyhow::Result;
 use clap::Args;
 use igra_api::{EventAnswer, EventQuery, routes};
-use igra_config::text::visible;
+use igra_config::text::{plural, visible};
 use igra_core::{DenialCode, UnixSeconds};
+use igra_group::Sompi;
 use serde_json::json;
 
 use crate::{
@@ -18,7 +19,8 @@ pub const EXAMPLES: &str = "Examples:
   igra show held
   igra show held --url https://alpha.example.org --config group.yaml --access anna
 
-Approve a payment with `igra approve ID`, or veto it with `igra veto ID`. Both also take the event key.";
+Approve a payment with `igra approve ID`, or veto it with `igra veto ID`. Both also take the event key, or a
+whole list with --file.";
 
 const MAX_SHOWN: usize = 5_000;
 /// Members repeat their stops every few seconds. This leaves room for clocks that differ.
@@ -44,16 +46,24 @@ impl Held {
             after = page.next.filter(|_| !page.events.is_empty()).map(|next| EventQuery::held(Some(next)));
             held.extend(page.events);
         }
+        held.sort_by(|a: &EventAnswer, b| (&a.source, &a.id).cmp(&(&b.source, &b.id)));
+        let total = held
+            .iter()
+            .filter_map(|it| it.amount_sompi)
+            .fold(Sompi::ZERO, |sum, it| sum.saturating_add(it.0));
         if self.output == Output::Json {
             println!(
                 "{}",
-                json!({"held": Vec::from_iter(held.iter().map(event_json)), "more": after.is_some(), "stops": stops})
+                json!({"held": Vec::from_iter(held.iter().map(event_json)), "totalSompi": total.0.to_string(), "more": after.is_some(), "stops": stops})
             );
             return Ok(());
         }
         let mut lines: Vec<String> =
             stops.iter().flat_map(about_stop).chain(held.iter().flat_map(about_payment)).collect();
-        lines.extend(held.is_empty().then(|| "No payment is held.".to_owned()));
+        lines.push(match held.len() {
+            0 => "No payment is held.".to_owned(),
+            count => format!("{} held: {total}.", plural(count, "payment is", "payments are")),
+        });
         lines.extend(after.map(|_| format!("More payments are held than the {MAX_SHOWN} shown.")));
         println!("{}", Vec::from_iter(lines.iter().map(|line| visible(line))).join("\n").trim_end());
         Ok(())

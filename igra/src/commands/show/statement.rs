@@ -189,7 +189,7 @@ async fn write(
     out: impl Write + Send,
     progress: &Progress,
 ) -> Result<String> {
-    let mut writer = StatementWriter::begin(out, format, &head)?;
+    let mut writer = StatementWriter::begin(out, format, &head, &address)?;
     let (mut totals, mut details) = (Totals::default(), Details::new(others, address));
     // A cursor of the feed, and the member's balance there.
     let (mut cursor, mut balance) = (start, head.opening);
@@ -199,10 +199,15 @@ async fn write(
             let mut page = signer.call(routes::FEED, &query).await?;
             reach.check(&page)?;
             details.add(&mut page.items, &query, progress).await;
+            let reasons = details.void_reasons(&page.items, &mut signer).await;
             totals.balance = balance.filter(|_| page.gaps.is_empty());
             for item in &page.items {
                 totals.add(item)?;
-                writer.item(item, totals.balance)?;
+                writer.item(
+                    item,
+                    totals.balance,
+                    item.event.and_then(|key| reasons.get(&key)).map(String::as_str),
+                )?;
             }
             (cursor, balance) = (page.next, page.balance_sompi.map(|balance| balance.0));
             if let Some(counted) = totals.balance.filter(|counted| Some(*counted) != balance) {

@@ -7,18 +7,21 @@ use igra_api::{Budget, routes};
 use igra_config::text::visible;
 use igra_core::SessionState;
 use igra_group::Sompi;
+use igra_lists::{Standing, Statuses};
 use serde_json::{Value, json};
 
 use super::{
     holds,
-    lines::{ListPayment, Problem},
+    lines::{ListPayment, Problem, Recorded},
     waits::{Reason, Unpaid, Wait},
 };
 use crate::{
     connect::first_answer,
     payments::{payer::Payer, rules::Rules},
+    terminal::time,
 };
 
+pub const DAY: u64 = 86_400;
 /// A signer shows this many destinations of a spending limit: the fullest ones.
 const SHOWN_DESTINATIONS: usize = 100;
 
@@ -52,10 +55,42 @@ pub fn doubles(payments: &[ListPayment]) -> Vec<Problem> {
     doubles.collect()
 }
 
-/// The lines that are new to the group, although their status says that they are not to be paid.
-pub fn objections(payments: &[ListPayment]) -> Vec<Problem> {
-    let new = payments.iter().filter(|payment| payment.state.is_none() && !payment.has_unconfirmed_end);
-    new.filter_map(|payment| Some((payment.line, payment.objection.clone()?))).collect()
+/// The columns in which the lines that are not paid yet may be marked as not due.
+pub fn objections(payments: &[ListPayment], statuses: &Statuses) -> Vec<Problem> {
+    let standing = |line| {
+        let payment = payments.binary_search_by_key(&line, |it| it.line).map(|at| &payments[at]);
+        match payment {
+            Ok(it) if it.state.is_none() && !it.has_unconfirmed_end => Standing::New,
+            Ok(it) if it.has_paid_id() && it.recorded != Recorded::Nothing => Standing::Sent,
+            Ok(it) if it.has_paid_id() => Standing::Other,
+            // A correction would send it again.
+            Ok(it)
+                if it.other.is_some()
+                    || matches!(it.state, Some(SessionState::Expired | SessionState::Void)) =>
+            {
+                Standing::New
+            }
+            Ok(it) if it.recorded != Recorded::Nothing => Standing::Open,
+            Ok(_) | Err(_) => Standing::Other,
+        }
+    };
+    statuses.objections(standing)
+}
+
+/// The lines that another list has paid long ago. Their ids may be staff numbers, which recur every month.
+pub fn recurring(payments: &[ListPayment], id_column: &str, now: u64) -> Vec<Problem> {
+    let of_others = payments.iter().filter(|it| it.paid_earlier && it.recorded == Recorded::Nothing);
+    let problem = |ListPayment { line, request, since, .. }: &ListPayment| {
+        let since = since.filter(|since| since + DAY < now)?;
+        let problem = format!(
+            "the id {} was paid at {}, and not by this list. If the ids recur in each list, add a new --name. If each \
+             identifies one payment for ever, add --id-column {id_column}",
+            request.id,
+            time(since)
+        );
+        Some((*line, problem))
+    };
+    of_others.filter_map(problem).collect()
 }
 
 /// Compares the payments that are not made yet with the group's UTXOs, spending limits and holds.
@@ -138,15 +173,20 @@ mod tests {
     use crate::payments::lists::results::tests::payment;
 
     #[test]
-    fn a_status_stops_only_a_line_that_is_new_to_the_group() {
-        let marked = |(line, state): (usize, Option<SessionState>)| ListPayment {
+    fn an_id_stops_the_list_if_another_list_has_paid_it_over_a_day_ago() {
+        let paid = |(line, age, recorded): (usize, u64, Recorded)| ListPayment {
             line,
-            state,
-            objection: Some("completed".to_owned()),
-            ..payment(("a", "1", ""))
+            recorded,
+            paid_earlier: true,
+            since: Some(40 * DAY - age),
+            ..payment(("E-001", "1", ""))
         };
-        let list = [(2, Some(SessionState::Paid)), (3, None), (4, Some(SessionState::Held))].map(marked);
+        let list =
+            [(2, 28 * DAY, Recorded::Nothing), (3, DAY, Recorded::Nothing), (4, 28 * DAY, Recorded::Seen)]
+                .map(paid);
 
-        assert_eq!(objections(&list), [(3, "completed".to_owned())]);
+        let [(2, problem)] = &recurring(&list, "ID", 40 * DAY)[..] else { panic!() };
+
+        assert!(problem.contains("1970-01-13") && problem.contains("--id-column ID"), "{problem}");
     }
 }

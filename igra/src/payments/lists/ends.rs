@@ -22,7 +22,7 @@ use crate::{
 #[derive(Clone, Copy, Debug)]
 pub struct Witnesses {
     /// The number of members that must show the same end.
-    needed: usize,
+    pub needed: usize,
     network: Network,
 }
 
@@ -93,9 +93,9 @@ impl Witnesses {
 
     /// Sends these lines to every member, because the member that accepted them may not have forwarded them.
     pub async fn send_to_all(self, payments: &mut [ListPayment], places: &[usize], payer: &mut Payer) {
+        let places = Vec::from_iter(places.iter().copied().filter(|at| payments[*at].is_signed(payer)));
         for batch in places.chunks(MAX_SUBMISSIONS) {
-            let signed =
-                batch.iter().map(|at| payer.source.sign(payer.wallet, payments[*at].request.clone()));
+            let signed = batch.iter().map(|at| payments[*at].signed(&payer.source, payer.wallet));
             let Ok(requests) = signed.collect::<anyhow::Result<Vec<_>>>() else { return };
             for signer in &mut payer.signers {
                 // After a failure, the lines come back in the next round.

@@ -9,10 +9,14 @@ use anyhow::{Result, ensure};
 use igra_group::Network;
 use igra_lists::{self as list, Choice, ListError, MAX_BYTES, Reading};
 
-use super::{Options, workbook};
+use super::{Format, workbook};
 
-pub fn read(file: &Path, source: &str, network: Network, options: &Options) -> Result<Reading> {
-    let form = list::Options { name: options.name.clone(), decimal_mark: options.decimal_mark };
+pub fn read(file: &Path, source: &str, network: Network, options: &Format) -> Result<Reading> {
+    let form = list::Options {
+        name: options.name.clone(),
+        decimal_mark: options.decimal_mark,
+        conditions: options.conditions.clone(),
+    };
     let mut choice = Choice::default();
     choice.address_column.clone_from(&options.address_column);
     choice.amount_column.clone_from(&options.amount_column);

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::Result;
 use igra_api::{Consolidation, EventAnswer};
-use igra_core::{SessionState, UnixSeconds};
+use igra_core::UnixSeconds;
 use igra_events::event_key;
 use igra_tx::EventKey;
 
@@ -17,15 +17,14 @@ use crate::{
     connect::Signer,
     payments::{
         fees,
-        follow::{Likeness, OTHER_ID, SEE_WHY, is_done},
+        follow::{Likeness, OTHER_ID, is_done, summary},
         known_ids,
         payer::Payer,
     },
     terminal::Progress,
 };
 
-/// Learns which lines the group has already, and returns since when it has the oldest one that is not settled. Fails if
-/// it has one of their ids with another payment.
+/// Learns which lines the group has already, and returns since when it has the oldest one that is not settled.
 pub async fn find(
     payments: &mut [ListPayment],
     payer: &mut Payer,
@@ -43,20 +42,30 @@ pub async fn find(
     for source in former_sources {
         find_under(source, payments, payer, witnesses).await?;
     }
+    Ok(oldest)
+}
+
+/// Marks the lines that are settled already. Fails if the group has paid something else under one of the ids.
+pub fn check_paid(payments: &mut [ListPayment]) -> Result<()> {
     let mut problems = Vec::new();
     for payment in payments {
         payment.paid_earlier = payment.is_settled();
-        let (line, id) = (payment.line, &payment.request.id);
-        if payment.likeness == Likeness::Other && payment.state == Some(SessionState::Void) {
-            problems.push((line, format!("the id {id} is void: remove the line. {SEE_WHY}")));
-        } else if payment.likeness == Likeness::Other {
-            problems.push((line, format!("the group has another payment with the id {id}")));
-        } else if payment.recorded == Recorded::OtherPayment && payment.likeness != Likeness::Same {
-            // Only the group can show that a spreadsheet has changed the results, and not the user the list.
-            problems.push((line, format!("another payment with the id {id} was paid. {OTHER_ID}")));
+        // Only the group can show that a spreadsheet has changed the results, and not the user the list.
+        let is_other = payment.recorded == Recorded::OtherPayment && payment.likeness != Likeness::Same;
+        if is_other || payment.has_paid_id() && payment.likeness == Likeness::Other {
+            let other = payment.other.as_ref().map(|it| format!(" ({})", summary(it))).unwrap_or_default();
+            let advice = match payment.listed_id {
+                Some(_) => "It has replaced this line: remove the line, or make it match".to_owned(),
+                None => format!(
+                    "If the list's ids only happen to be those of an earlier list, add a new --name. {OTHER_ID}"
+                ),
+            };
+            let problem =
+                format!("another payment with the id {} was paid{other}. {advice}", payment.request.id);
+            problems.push((payment.line, problem));
         }
     }
-    lines::refuse(problems).map(|()| oldest)
+    lines::refuse(problems)
 }
 
 /// Asks each member about the ends that leave a doubt. One that was away knows from the chain or from a history that an id

@@ -1,27 +1,29 @@
 //! Reads a list of payments, and keeps what is known of each line.
 
-use std::{iter, path::Path};
+use std::{collections::HashSet, iter, path::Path};
 
 use anyhow::{Context, Result, bail, ensure};
 use igra_api::{EventAnswer, RequestStop};
 use igra_config::text::visible;
 use igra_core::SessionState;
-use igra_events::Request;
+use igra_events::{ApprovalJson, Request, RequestJson};
 use igra_group::{Network, Sompi};
-use igra_lists::{Line, List, Reading};
+use igra_lists::{Line, List, Reading, Statuses};
 use igra_tx::EventKey;
 
-use super::{Options, file};
+use super::{BLOCKS_A_SECOND, Format, file};
 use crate::{
     payments::{
         follow::{Likeness, is_done},
         payer::Payer,
+        replacements::{id_after, is_replacement},
+        request::{Source, Wallet},
     },
-    terminal::Progress,
+    terminal::{Progress, now},
 };
 
 /// Problems that are printed one by one.
-const MAX_SHOWN: usize = 20;
+pub const MAX_SHOWN: usize = 20;
 
 /// What is wrong with a line, after its number.
 pub type Problem = (usize, String);
@@ -33,8 +35,18 @@ pub struct ListPayment {
     pub key: EventKey,
     /// The ids that it would have if another column were chosen.
     pub other_ids: Vec<String>,
-    /// Why its status column forbids sending it as a new payment.
-    pub objection: Option<String>,
+    /// The length of the list's name in front of the line's own id, with its separator.
+    pub scope_bytes: usize,
+    /// The id in the file, if the request is a replacement of that one.
+    pub listed_id: Option<String>,
+    /// The signatures, if the source needs more than one.
+    pub signatures: Vec<ApprovalJson>,
+    /// The other payment that a member has under its id.
+    pub other: Option<Box<EventAnswer>>,
+    /// Since when a member has had its id, in seconds since 1970.
+    pub since: Option<u64>,
+    /// When it expires.
+    pub deadline: Option<u64>,
     /// The state of its id. `None` until a member has it.
     pub state: Option<SessionState>,
     /// Whether a member has shown it as paid or void, and too few others have confirmed that.
@@ -47,8 +59,6 @@ pub struct ListPayment {
     /// Whether it was settled before this run.
     pub paid_earlier: bool,
     pub recorded: Recorded,
-    /// Whether it is void, and another request has taken its place.
-    pub is_replaced: bool,
     /// Why a member did not accept it, the rule that holds it, or what follows its void.
     pub refused: Option<String>,
     /// Who has cancelled or vetoed it, according to the last member that could tell.
@@ -74,7 +84,12 @@ impl ListPayment {
             key: request.event_key(network),
             request,
             other_ids: Vec::new(),
-            objection: None,
+            scope_bytes: 0,
+            listed_id: None,
+            signatures: Vec::new(),
+            other: None,
+            since: None,
+            deadline: None,
             state: None,
             has_unconfirmed_end: false,
             likeness: Likeness::Unknown,
@@ -82,10 +97,42 @@ impl ListPayment {
             fee: None,
             paid_earlier: false,
             recorded: Recorded::Nothing,
-            is_replaced: false,
             refused: None,
             stops: Vec::new(),
         }
+    }
+
+    /// The same line as a request that nothing is known of.
+    pub fn under(&self, source: &str, id: String, network: Network) -> Self {
+        let request = Request { source: source.to_owned(), id, ..self.request.clone() };
+        Self { scope_bytes: self.scope_bytes, ..Self::new(self.line, request, network) }
+    }
+
+    pub fn replacement(&self, network: Network) -> Self {
+        let listed_id = self.listed_id.clone().or_else(|| Some(self.request.id.clone()));
+        Self {
+            listed_id,
+            recorded: Recorded::Seen,
+            ..self.under(&self.request.source, id_after(&self.request.id), network)
+        }
+    }
+
+    /// The list's name with its separator, and the id that the file has.
+    pub fn scope_and_id(&self) -> (&str, &str) {
+        self.request.id.split_at_checked(self.scope_bytes).unwrap_or(("", &self.request.id))
+    }
+
+    pub fn signed(&self, source: &Source, wallet: Wallet) -> Result<RequestJson> {
+        let mut signed = source.sign(wallet, self.request.clone())?;
+        if !self.signatures.is_empty() {
+            signed.approvals.clone_from(&self.signatures);
+        }
+        Ok(signed)
+    }
+
+    /// Whether it has enough signatures to be sent.
+    pub fn is_signed(&self, payer: &Payer) -> bool {
+        payer.source.needed <= self.signatures.len().max(1)
     }
 
     /// Keeps a view of it that [`super::ends::Witnesses`] believes, unless another member knew more.
@@ -94,6 +141,10 @@ impl ListPayment {
         if self.has_paid_id() && (!is_done(event.state) || likeness < self.likeness) {
             return;
         }
+        self.other = (likeness == Likeness::Other).then(|| Box::new(event.clone()));
+        let accepted = event.depth.map(|depth| now().saturating_sub(depth / BLOCKS_A_SECOND));
+        self.since = [self.since, accepted, event.first_seen.map(|it| it.0)].into_iter().flatten().min();
+        self.deadline = event.deadline.map(|it| it.0).or(self.deadline);
         let transaction = event.transaction.map(|id| id.to_string());
         let known_fee = self.fee.filter(|_| self.transaction == transaction);
         (self.state, self.likeness, self.fee) =
@@ -142,12 +193,26 @@ impl ListPayment {
     }
 }
 
-/// Reads the whole list. Returns its good lines, and the problems of the others.
-pub fn read(file: &Path, desk: &Payer, options: &Options) -> Result<(Vec<ListPayment>, Vec<Problem>)> {
-    let network = desk.wallet.network;
-    let Reading { list: List { lines, ignored, notes }, overview, other_ids, mut objections, .. } =
-        file::read(file, &desk.source.name, network, options)
-            .with_context(|| format!("could not read {}", file.display()))?;
+/// The content of a list's file.
+pub struct ReadList {
+    pub payments: Vec<ListPayment>,
+    /// Those of the other lines.
+    pub problems: Vec<Problem>,
+    pub statuses: Statuses,
+    /// See [`Reading::guessed_id_column`].
+    pub guessed_id_column: Option<String>,
+}
+
+pub fn read(file: &Path, source: &str, network: Network, format: &Format) -> Result<ReadList> {
+    let Reading {
+        list: List { lines, ignored, notes },
+        overview,
+        other_ids,
+        statuses,
+        scope,
+        guessed_id_column,
+    } = file::read(file, source, network, format)
+        .with_context(|| format!("could not read {}", file.display()))?;
     let is_results = ["payer", "transaction"].iter().all(|name| ignored.iter().any(|column| column == name));
     ensure!(!is_results, "{} is the results file of a list: pass the list itself", file.display());
     overview.iter().for_each(|line| eprintln!("{}", visible(line)));
@@ -176,17 +241,25 @@ pub fn read(file: &Path, desk: &Payer, options: &Options) -> Result<(Vec<ListPay
         let other_ids = of_line.map(|(_, id)| id).collect();
         match request {
             Ok(request) => {
-                let objection = objections.remove(&number);
                 payments.push(ListPayment {
                     other_ids,
-                    objection,
+                    scope_bytes: scope.len(),
                     ..ListPayment::new(number, request, network)
                 });
             }
             Err(problem) => problems.push((number, problem)),
         }
     }
-    Ok((payments, problems))
+    Ok(ReadList { payments, problems, statuses, guessed_id_column })
+}
+
+/// The indexes of the chosen lines, unless the list has their replacement as a line of its own.
+pub fn replaceable(payments: &[ListPayment], is_chosen: impl Fn(&ListPayment) -> bool) -> Vec<usize> {
+    let listed = HashSet::<&str>::from_iter(
+        payments.iter().map(|it| it.request.id.as_str()).filter(|id| is_replacement(id)),
+    );
+    let is_free = |it: &ListPayment| listed.is_empty() || !listed.contains(id_after(&it.request.id).as_str());
+    (0..payments.len()).filter(|at| is_chosen(&payments[*at]) && is_free(&payments[*at])).collect()
 }
 
 pub fn refuse(mut problems: Vec<Problem>) -> Result<()> {

@@ -12,6 +12,7 @@ use super::{
     ids::{self, Value},
     lines::ListPayment,
 };
+use crate::payments::replacements::ids_before;
 
 /// A value is compared with this many on each side, so that a long list to one address does not take quadratic time.
 const NEIGHBOURS: usize = 32;
@@ -22,7 +23,7 @@ pub struct Lookalikes<'a>(Vec<(&'a str, Value, &'a ListPayment)>);
 impl<'a> Lookalikes<'a> {
     pub fn new(payments: impl Iterator<Item = &'a ListPayment>) -> Self {
         let mut all = Vec::from_iter(payments.flat_map(|payment| {
-            let values = ids::values(&payment.request.id).into_iter();
+            let values = ids::values(payment.scope_and_id().1).into_iter();
             values.map(move |value| (payment.request.recipient.as_str(), value, payment))
         }));
         all.sort_unstable_by(|a, b| (a.0, &a.1).partial_cmp(&(b.0, &b.1)).expect("no value is NaN"));
@@ -36,6 +37,8 @@ impl<'a> Lookalikes<'a> {
 
     /// The amount does not count, because a spreadsheet may have rounded it too.
     pub fn find(&self, address: &str, id: &str) -> Option<&'a ListPayment> {
+        // The file has neither the list's name nor the ending of a replacement.
+        let id = ids_before(id).last().unwrap_or(id).strip_prefix(self.0.first()?.2.scope_and_id().0)?;
         ids::values(id).iter().find_map(|value| {
             let at = self.0.partition_point(|(to, other, _)| (*to, other) < (address, value));
             let mut near = self.0[at.saturating_sub(NEIGHBOURS)..].iter().take(2 * NEIGHBOURS);

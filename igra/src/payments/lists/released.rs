@@ -6,7 +6,7 @@ use igra_group::Network;
 use igra_lists as list;
 
 use super::{
-    Options, file,
+    Format, file,
     lines::{ListPayment, Recorded},
     results::Results,
 };
@@ -30,7 +30,7 @@ fn a_list_whose_amounts_a_release_guessed_continues_with_the_flag_and_pays_no_li
     let rows = Vec::from_iter(payouts.lines().skip(1).map(|line| format!("{line},7.5\n")));
     fs::write(&path, format!("id,address,Withdrawn (KAS),memo,pending\n{}", rows.concat())).unwrap();
     let resumed = |column: Option<&str>| -> anyhow::Result<Vec<(bool, Recorded)>> {
-        let options = Options { amount_column: column.map(str::to_owned), ..Options::default() };
+        let options = Format { amount_column: column.map(str::to_owned), ..Format::default() };
         let lines = file::read(&path, "desk", network, &options)?.list.lines.into_iter();
         let mut payments =
             Vec::from_iter(lines.map(|line| ListPayment::new(line.number, line.request.unwrap(), network)));

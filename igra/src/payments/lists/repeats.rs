@@ -58,7 +58,7 @@ pub fn among(payments: &[ListPayment], left: Vec<&Fate>, problem: fn(&str, &str)
 /// The lines whose ids a spreadsheet has visibly destroyed. A list that the group has begun to pay under such ids must
 /// keep them, so it passes.
 pub fn damaged(payments: &[ListPayment]) -> Vec<Problem> {
-    let damaged = payments.iter().filter(|payment| ids::is_damaged(&payment.request.id));
+    let damaged = payments.iter().filter(|payment| ids::is_damaged(payment.scope_and_id().1));
     if damaged.clone().any(|payment| payment.state.is_some()) {
         return Vec::new();
     }
@@ -100,7 +100,9 @@ pub async fn in_group(payments: &[ListPayment], payer: &mut Payer) -> Result<Vec
     let twins = Vec::from_iter(probed.flat_map(|payment| {
         let Request { source, id, .. } = &payment.request;
         let elsewhere = sources.iter().filter(move |other| *other != source).map(|other| (other, id.clone()));
-        let twins = ids::spellings(id).into_iter().map(move |id| (source, id)).chain(elsewhere);
+        let (scope, own) = payment.scope_and_id();
+        let twins =
+            ids::spellings(own).into_iter().map(move |id| (source, format!("{scope}{id}"))).chain(elsewhere);
         twins.map(move |(source, id)| (*payment, source, id))
     }));
     let keys = twins.iter().map(|(_, source, id)| event_key(payer.wallet.network, source, id));

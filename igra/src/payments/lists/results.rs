@@ -2,29 +2,45 @@
 
 use std::{
     collections::{BTreeSet, HashMap},
-    fs,
+    fs, iter,
     path::{Path, PathBuf},
 };
 
 use anyhow::{Context, Result, ensure};
+use igra_api::EventAnswer;
 use igra_config::text::{REPLACEMENT, decode};
 use igra_core::SessionState;
-use igra_events::Request;
-use igra_group::{GroupId, Sompi};
+use igra_events::{Request, event_key};
+use igra_group::{GroupId, Network, Sompi};
 use igra_lists::{Amount, table};
+use igra_tx::EventKey;
 
 use super::lines::{ListPayment, Recorded};
 use crate::{
     payments::{
         follow::{Likeness, is_done},
+        replacements::id_after,
         request::Wallet,
         stops::describe,
     },
     terminal::as_text,
 };
 
-const COLUMNS: [&str; 10] =
-    ["id", "address", "amount", "memo", "state", "transaction", "earlier", "payer", "problem", "fee"];
+const COLUMNS: [&str; 11] = [
+    "id",
+    "address",
+    "amount",
+    "memo",
+    "state",
+    "transaction",
+    "earlier",
+    "payer",
+    "problem",
+    "fee",
+    "replacement",
+];
+
+const MAX_REPLACEMENTS: usize = 256;
 
 pub struct Results {
     pub file: PathBuf,
@@ -50,6 +66,8 @@ pub struct Fate {
     payer: String,
     problem: String,
     fee: String,
+    /// The id of the request that the row is about, if that is not `id`.
+    replacement: String,
 }
 
 /// `payouts.csv` gets its results in `payouts.results.csv`.
@@ -71,21 +89,42 @@ impl Results {
         let mut results =
             Self { file, left: Vec::new(), former_sources: BTreeSet::new(), group, predecessor };
         if results.file.exists() {
-            results.read(payments, is_source).context(context)?;
+            results.read(payments, wallet.network, is_source).context(context)?;
         }
         Ok(results)
     }
 
     /// Replaces the file as a whole.
-    pub fn write(&self, payments: &[ListPayment]) -> Result<()> {
+    pub fn write<'a>(&self, payments: impl IntoIterator<Item = &'a ListPayment>) -> Result<()> {
         let (mut writer, group) = (csv::Writer::from_writer(Vec::new()), &self.group);
         writer.write_record(COLUMNS)?;
-        payments.iter().try_for_each(|payment| writer.write_record(Fate::of(payment, group).cells()))?;
+        payments.into_iter().try_for_each(|payment| writer.write_record(Fate::of(payment, group).cells()))?;
         self.left.iter().try_for_each(|fate| writer.write_record(fate.cells()))?;
         crate::file::replace(&self.file, &writer.into_inner()?)
     }
 
-    fn read(&mut self, payments: &mut [ListPayment], is_source: impl Fn(&str) -> bool) -> Result<()> {
+    /// The requests to this group that have left the list before their end: each with its index, source, id and key.
+    pub fn open_left(&self, network: Network) -> Vec<(usize, String, String, EventKey)> {
+        let open = self.left.iter().enumerate();
+        let open = open.filter(|(_, fate)| {
+            fate.state().is_none_or(|state| !is_done(state) && state != SessionState::Void)
+        });
+        open.filter_map(|(at, fate)| {
+            let source = fate.payer.strip_prefix(&self.group)?.strip_prefix('/')?;
+            // The file has an apostrophe before an id that a spreadsheet would run.
+            let id = fate.request_id();
+            let id = id.strip_prefix('\'').filter(|plain| as_text(plain) == id).unwrap_or(id);
+            Some((at, source.to_owned(), id.to_owned(), event_key(network, source, id)))
+        })
+        .collect()
+    }
+
+    fn read(
+        &mut self,
+        payments: &mut [ListPayment],
+        network: Network,
+        is_source: impl Fn(&str) -> bool,
+    ) -> Result<()> {
         let content = fs::read(&self.file)?;
         let text = table::with_plain_line_ends(decode(&content));
         let place = |row: &table::Row<'_>, name: &str| {
@@ -109,10 +148,20 @@ impl Results {
             let fate = Fate::new(places.map(|place| place.map_or("", |at| row.field(at)).to_owned()));
             // The ids =1 and '=1 have the same cell. The file has them in the order of the list.
             let unseen = |at: &&usize| payments[**at].recorded == Recorded::Nothing;
-            match by_id.get(&as_text(&fate.id)).and_then(|places| places.iter().find(unseen)).copied() {
-                Some(at) => self.go_on(&mut payments[at], &fate, &is_source)?,
-                None => self.left.push(fate),
+            let line_of = |id: &str| by_id.get(&as_text(id))?.iter().find(unseen).copied();
+            let Some(at) = line_of(fate.request_id()).or_else(|| line_of(&fate.id)) else {
+                self.left.push(fate);
+                continue;
+            };
+            // The line stands for its replacement, even if the group has lost its history.
+            let ids = iter::successors(Some(payments[at].request.id.clone()), |id| Some(id_after(id)));
+            let steps = ids.take(MAX_REPLACEMENTS).position(|id| as_text(&id) == as_text(fate.request_id()));
+            for _ in
+                0..steps.with_context(|| format!("{} is no replacement of {}", fate.replacement, fate.id))?
+            {
+                payments[at] = payments[at].replacement(network);
             }
+            self.go_on(&mut payments[at], &fate, &is_source)?;
         }
         Ok(())
     }
@@ -169,8 +218,32 @@ impl Fate {
         serde_json::from_value(self.state.to_lowercase().into()).ok()
     }
 
+    pub fn request_id(&self) -> &str {
+        if self.replacement.is_empty() { &self.id } else { &self.replacement }
+    }
+
     pub fn sompi(&self) -> Option<Sompi> {
         sompi(&self.amount)
+    }
+
+    pub fn of_event(id: &str, event: &EventAnswer, group: &str, source: &str) -> Self {
+        let mut fate = Self {
+            id: id.to_owned(),
+            address: event.recipient.clone().unwrap_or_default(),
+            amount: event.amount_sompi.map(|it| it.0.to_kas()).unwrap_or_default(),
+            memo: event.memo.clone().unwrap_or_default(),
+            earlier: false.to_string(),
+            payer: format!("{group}/{source}"),
+            ..Self::new(Default::default())
+        };
+        fate.update(event);
+        fate
+    }
+
+    pub fn update(&mut self, event: &EventAnswer) {
+        self.state = event.state_name();
+        self.transaction = event.transaction.map(|id| id.to_string()).unwrap_or_default();
+        "the list no longer has this request".clone_into(&mut self.problem);
     }
 
     /// Excel's plain CSV keeps only the ASCII characters readable.
@@ -180,13 +253,27 @@ impl Fate {
     }
 
     fn new(
-        [id, address, amount, memo, state, transaction, earlier, payer, problem, fee]: [String; 10],
+        [id, address, amount, memo, state, transaction, earlier, payer, problem, fee, replacement]: [String;
+            11],
     ) -> Self {
-        Self { id, address, amount, memo, state, transaction, earlier, payer, problem, fee }
+        Self { id, address, amount, memo, state, transaction, earlier, payer, problem, fee, replacement }
     }
 
     /// A line whose id may have paid something else gets no state, so that no later run takes it for paid.
     fn of(payment: &ListPayment, group: &str) -> Self {
+        let (id, replacement) = match payment.listed_id.clone() {
+            Some(listed) => (listed, payment.request.id.clone()),
+            None => (payment.request.id.clone(), String::new()),
+        };
+        let fate =
+            match payment.other.as_ref().filter(|other| !payment.has_paid_id() && !is_done(other.state)) {
+                Some(other) => Self::of_event(&id, other, group, &payment.request.source),
+                None => Self::of_request(payment, group),
+            };
+        Self { id, replacement, ..fate }
+    }
+
+    fn of_request(payment: &ListPayment, group: &str) -> Self {
         let (Request { source, id, recipient, amount, memo, .. }, doubt) =
             (&payment.request, payment.doubt());
         let state = payment.state.filter(|state| !is_done(*state) || payment.is_settled());
@@ -203,12 +290,14 @@ impl Fate {
             payer: format!("{group}/{source}"),
             problem: problems.join("; "),
             fee: payment.fee.map(Sompi::to_kas).unwrap_or_default(),
+            replacement: String::new(),
         }
     }
 
-    fn cells(&self) -> [String; 10] {
-        let Self { id, address, amount, memo, state, transaction, earlier, payer, problem, fee } = self;
-        [id, address, amount, memo, state, transaction, earlier, payer, problem, fee]
+    fn cells(&self) -> [String; 11] {
+        let Self { id, address, amount, memo, state, transaction, earlier, payer, problem, fee, replacement } =
+            self;
+        [id, address, amount, memo, state, transaction, earlier, payer, problem, fee, replacement]
             .map(|cell| as_text(cell))
     }
 }
@@ -247,6 +336,20 @@ pub(super) mod tests {
             Results::resume(file(&folder), &mut [payment(("may", "1.5", ""))], (other_group, None), |_| true)
                 .is_err()
         );
+    }
+
+    #[test]
+    fn a_line_whose_replacement_was_settled_is_not_sent_again() {
+        let folder = tempfile::tempdir().unwrap();
+        let line =
+            ListPayment { listed_id: Some("may".to_owned()), ..settled(("may-replaced-replaced", "1", "")) };
+        resume(&folder, &mut []).unwrap().write(&[line]).unwrap();
+        let mut list = [payment(("may", "1", ""))];
+
+        let results = resume(&folder, &mut list).unwrap();
+
+        assert_eq!((list[0].request.id.as_str(), list[0].paid_earlier), ("may-replaced-replaced", true));
+        assert!(results.open_left(WALLET.network).is_empty());
     }
 
     #[test]

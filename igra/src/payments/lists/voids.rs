@@ -27,9 +27,7 @@ pub async fn explain(payments: &mut [ListPayment], payer: &mut Payer) {
     let void = Vec::from_iter(payments.iter_mut().filter(|it| it.state == Some(SessionState::Void)));
     let found = find(void.iter().map(|it| it.request.id.as_str()).collect(), payer).await;
     for (payment, replacement) in void.into_iter().zip(found) {
-        payment.is_replaced = replacement.exists();
-        let next = if payment.is_replaced { ". Remove this line from the list" } else { "" };
-        payment.refused = Some(format!("the request is void. {}{next}", replacement.advice()));
+        payment.refused = Some(format!("the request is void. {}", replacement.advice()));
     }
 }
 
@@ -44,8 +42,8 @@ pub async fn replaced_twice(payments: &[ListPayment], left: &[Fate], payer: &mut
     );
     let problem = |id: &str, old: &str| {
         format!(
-            "the id {id} is new, but the line repeats the payment {old}, which is void. Restore the id, and run the list \
-             again to see how to replace that payment only once. For a different invoice, add --allow-repeats"
+            "the id {id} is new, but the line repeats the payment {old}, which is void. Restore the id, and the list \
+             replaces that payment only once. For a different invoice, add --allow-repeats"
         )
     };
     let mut problems = repeats::among(payments, void, problem);

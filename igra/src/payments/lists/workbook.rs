@@ -27,6 +27,10 @@ pub fn is_one(content: &[u8]) -> bool {
 
 /// Returns the CSV, and a line that says which sheet it is from.
 pub fn read(content: &[u8], chosen: Option<&str>, choice: &Choice) -> Result<(String, String)> {
+    // Such a file starts with its media type, which is not compressed.
+    let is_ods =
+        content.get(30..).is_some_and(|it| it.starts_with(b"mimetypeapplication/vnd.oasis.opendocument"));
+    ensure!(!is_ods, igra_lists::ListError::OtherFormat("an .ods file"));
     let unseen = archive::inspect(content, MAX_BYTES)?;
     let mut workbook = Xlsx::new(Cursor::new(content)).context(UNREADABLE)?;
     let sheets = workbook.sheets_metadata().to_vec();

@@ -5,7 +5,7 @@ use igra_api::{AcceptedToken, AcceptedTokens, LastBackup, Seal, SealRequest};
 use igra_config::{TokenEntry, TokenHash};
 use igra_keys::BackupSeal;
 
-use super::{authorized::Authorized, history::read};
+use super::{authorized::Authorized, body::read};
 use crate::api::{Api, error::ApiError};
 
 pub(crate) async fn seal(Authorized { api, caller, body }: Authorized) -> Result<Json<Seal>, ApiError> {

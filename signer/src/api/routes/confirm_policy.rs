@@ -7,7 +7,7 @@ use igra_core::{Ignored, Input};
 use super::{
     admin_commands::{group_after_command, with_caller},
     authorized::Authorized,
-    history::read,
+    body::read,
 };
 use crate::api::error::ApiError;
 

@@ -2,15 +2,16 @@
 
 use axum::{
     Json,
+    body::Bytes,
     extract::{Path, Query, State, rejection::QueryRejection},
     response::{IntoResponse, Response},
 };
-use igra_api::{ErrorCode, EventAnswer, EventPage, EventQuery, RequestQuery, RequestStop};
+use igra_api::{ErrorCode, EventAnswer, EventPage, EventQuery, Lookup, RequestQuery, RequestStop};
 use igra_core::{SessionState, SessionView, SourceName};
 use igra_events::Submission;
 use igra_tx::EventKey;
 
-use super::authorized::Authorized;
+use super::{authorized::Authorized, body::read};
 use crate::{
     api::{
         Api,
@@ -40,6 +41,19 @@ pub(crate) async fn event(
         Err(error) if error == ApiError::unknown_event() => Err(with_rejection(&api, event, error).await),
         answer => answer,
     }
+}
+
+pub(crate) async fn look_up(State(api): State<Api>, body: Bytes) -> Result<Json<EventPage>, ApiError> {
+    let Lookup { mut events, .. } = read(&body, "{\"events\": [\"KEY\", …]}")?;
+    if events.len() > Lookup::MOST {
+        return Err(ApiError::malformed(format!("at most {} keys are accepted", Lookup::MOST))
+            .with("field", "events"));
+    }
+    events.sort_unstable();
+    events.dedup();
+    let sessions =
+        api.handle.read(move |it| events.iter().filter_map(|key| it.coordinator.session(key)).collect());
+    Ok(Json(EventPage::new(answers(&api, sessions.await?).await, None)))
 }
 
 /// Adds `rejected` to the 404. A member stores no request that it rejects, but a client may want to replace one.

@@ -11,9 +11,8 @@ use igra_api::{
 };
 use igra_core::{Input, SourceName};
 use igra_tx::{EventKey, Script};
-use serde::Deserialize;
 
-use super::authorized::Authorized;
+use super::{authorized::Authorized, body::read};
 use crate::api::{
     Api,
     error::ApiError,
@@ -119,9 +118,4 @@ pub(crate) async fn declare_complete(
     }
     tracing::warn!(through, reason, "an administrator declares the predecessor's payment history complete");
     run_command(&api, Input::PredecessorKnown { through, reason }).await
-}
-
-pub(crate) fn read<'a, T: Deserialize<'a>>(body: &'a [u8], shape: &str) -> Result<T, ApiError> {
-    let bad = |error| ApiError::malformed(format!("the body must be {shape}: {error}")).with("field", "body");
-    serde_json::from_slice(body).map_err(bad)
 }

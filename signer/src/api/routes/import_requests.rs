@@ -5,7 +5,7 @@ use igra_api::{ImportReceipt, RequestImport};
 use igra_core::VerifiedEvent;
 use igra_events::event_key;
 
-use super::history::read;
+use super::body::read;
 use crate::{
     api::{Api, error::ApiError, ledger::read_ledger},
     runtime::handle::NoAnswer,

@@ -16,9 +16,9 @@ use igra_tx::EventKey;
 
 use super::{
     admin_commands::{nothing_to_do, refuse_if_moved, with_caller},
+    body::read,
     challenges::Challenges,
     events::explained,
-    history::read,
 };
 use crate::api::{
     Api,

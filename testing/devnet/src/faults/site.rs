@@ -90,8 +90,9 @@ impl Site {
         }
         let (accounts, nodes) = (ACCOUNTS.to_string(), urls(FORWARDERS_NODES));
         // The profile takes its daily limit from the funds.
-        let options = TestbedOptions::new(Profile::Production, DAILY_LIMIT.most);
-        start_signers(&mut self.fleet, &options, DEPTHS, policy::amend).await?;
+        let mut options = TestbedOptions::new(Profile::Production, DAILY_LIMIT.most);
+        options.amend = policy::amend;
+        start_signers(&mut self.fleet, &options, DEPTHS).await?;
         let hub = &self.dag.hub;
         hub.submit(&hub.unsent_payment(&self.fleet.address(), FUNDS).await?).await?;
         let mut forward = vec!["deposits", "forward", "--accounts", &accounts];

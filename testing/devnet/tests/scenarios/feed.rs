@@ -54,7 +54,8 @@ async fn every_member_has_the_same_feed_and_a_statement_ends_with_the_coins_at_t
     }
     let table = world.shell(&format!("igra show statement {}", world.urls())).await;
     assert!(table.contains(",paid,,25,975,devnet,rent/May&June,") && table.contains(",'=1+1,"), "{table}");
-    assert!(table.ends_with(&format!(",closing,,,{},,,,,,,,,\n", Sompi(coins).to_kas())), "{table}");
+    let closing = format!(",closing,,,{},,,,,,,,,,KAS,{},,,\n", Sompi(coins).to_kas(), world.fleet.address());
+    assert!(table.ends_with(&closing), "{table}");
     let page = world.fleet.signers[0].api.page().await.unwrap().body.to_string();
     assert!(page.contains("Recently received") && page.contains("7\u{a0}KAS"), "{page}");
     let status = world.shell(&format!("igra status {}", world.urls())).await;

@@ -285,7 +285,7 @@ async fn an_approver_signs_a_request_with_nothing_but_a_key() {
     world.stop().await;
 }
 
-async fn guarded() -> World {
+pub async fn guarded() -> World {
     let mut world = prepared().await;
     world.begin(&[FUNDS; 3]).await;
     world
@@ -305,7 +305,7 @@ async fn with_tokens() -> World {
 }
 
 /// A group with the rules of the guide. Cy's key is encrypted.
-async fn prepared() -> World {
+pub async fn prepared() -> World {
     let world = World::prepare(World::node().await, Plan::default()).await;
     fs::write(world.fleet.folder().join("passphrase"), "a long secret of cy").unwrap();
     let mut approvers = Vec::new();

@@ -166,6 +166,8 @@ async fn replace_under_a_second_source(world: &World) {
     assert_eq!(received(world).await, ["7", "8"]);
 }
 
+const TWO: &str = "id,address,amount\ntwo,@,3\n";
+
 /// The request `two` and its first replacement are void, and the second replacement pays 3 KAS.
 async fn follow_the_advice_with_a_member_down(world: &mut World) {
     let ids = ["two", "two-replaced"];
@@ -177,7 +179,10 @@ async fn follow_the_advice_with_a_member_down(world: &mut World) {
             world.until(id, signer, |view| view["state"] == "void").await;
         }
     }
-    for told in told_of_two(world).await {
+    let refusal = pay_list(world, "two.csv", TWO, "").await.unwrap_err();
+    for told in
+        told_of_two(world).await.into_iter().chain([refusal, world.shell("cat two.results.csv").await])
+    {
         assert!(
             told.contains("--replaces two-replaced --source devnet") && !told.contains("new id"),
             "{told}"
@@ -200,18 +205,19 @@ async fn follow_the_advice_with_a_member_down(world: &mut World) {
         assert!(told.contains("replacement two-replaced-replaced was paid"), "{told}");
         assert!(!told.contains("new id") && !told.contains("--replaces"), "{told}");
     }
+    assert_eq!(pay_list(world, "two.csv", TWO, "").await.unwrap()["paidEarlier"], 1);
+    let results = world.shell("cat two.results.csv").await;
+    assert!(results.trim_end().ends_with(",two-replaced-replaced"), "{results}");
     let renamed = pay_list(world, "two.csv", "id,address,amount\nagain,@,3\n", "").await.unwrap_err();
     assert!(renamed.contains("repeats the payment two"), "{renamed}");
 }
 
-async fn told_of_two(world: &World) -> [String; 5] {
+async fn told_of_two(world: &World) -> [String; 3] {
     let urls = String::from_iter(world.fleet.signers.iter().map(|it| format!(" --url {}", it.api.url())));
     [
         world.shell(&format!("igra why two{urls}")).await,
         pay(world, "@ 3 --id two").await.unwrap_err(),
         pay(world, "@ 3 --replaces two").await.unwrap_err(),
-        pay_list(world, "two.csv", "id,address,amount\ntwo,@,3\n", "").await.unwrap_err(),
-        world.shell("cat two.results.csv").await,
     ]
 }
 

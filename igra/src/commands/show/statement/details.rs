@@ -2,13 +2,15 @@
 
 use std::{collections::BTreeMap, time::Duration};
 
-use igra_api::{FeedItem, FeedItemKind, FeedQuery, FeedVia, Open, routes};
+use igra_api::{EventAnswer, FeedItem, FeedItemKind, FeedQuery, FeedVia, Open, routes};
 use igra_config::text::plural;
+use igra_tx::EventKey;
 use tokio::time::{Instant, sleep};
 
 use super::rows::lacks_via;
 use crate::{
     connect::Signer,
+    payments::{stops::stops_of, views::views_of_many},
     terminal::{Progress, in_words, time},
 };
 
@@ -52,6 +54,22 @@ impl Details {
             }
         }
         items.iter_mut().for_each(|item| self.mark(item));
+    }
+
+    /// Why each void among the items was made, by its event key. `own` is the member whose items they are.
+    pub async fn void_reasons(&mut self, items: &[FeedItem], own: &mut Signer) -> BTreeMap<EventKey, String> {
+        let voids = items.iter().filter(|item| item.kind == FeedItemKind::Void);
+        let keys = Vec::from_iter(voids.filter_map(|item| item.event));
+        let (mut views, _) = views_of_many(std::slice::from_mut(own), &keys).await.unwrap_or_default();
+        views.resize_with(keys.len(), Vec::new);
+        let (more, _) = views_of_many(&mut self.others, &keys).await.unwrap_or_default();
+        views.iter_mut().zip(more).for_each(|(views, more)| views.extend(more));
+        let reason = |views: Vec<EventAnswer>| match stops_of(&views) {
+            stops if !stops.is_empty() => Vec::from_iter(stops.iter().map(ToString::to_string)).join(" and "),
+            _ if views.iter().any(|view| view.stops.is_some()) => "expired".to_owned(),
+            _ => "unknown".to_owned(),
+        };
+        keys.into_iter().zip(views.into_iter().map(reason)).collect()
     }
 
     pub fn warn(&self, progress: &Progress) {
@@ -129,6 +147,7 @@ fn merge(items: &mut [FeedItem], theirs: Vec<FeedItem>) {
         }
         if lacks_request(item) {
             (item.source, item.id, item.memo) = (other.source, other.id, other.memo);
+            (item.requested_by, item.approved_by) = (other.requested_by, other.approved_by);
         }
         if lacks_via(item) {
             (item.via, item.account, item.deposit_outpoint) =
@@ -208,7 +227,7 @@ mod tests {
     /// The columns `via`, `account` and `deposit_outpoint`.
     fn marks(mut item: FeedItem) -> [String; 3] {
         Details::new(Vec::new(), "ours".to_owned()).mark(&mut item);
-        let [.., via, account, outpoint] = of_item(&item, None);
+        let [.., via, account, outpoint, _, _, _, _, _] = of_item(&item, None, "", None);
         [via, account, outpoint]
             .map(|cell| if let StatementCell::Text(text) = cell { text } else { String::new() })
     }

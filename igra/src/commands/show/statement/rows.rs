@@ -4,7 +4,7 @@ use igra_api::{FeedItem, FeedItemKind as Kind, FeedOrigin, FeedVia, Open};
 use igra_group::Sompi;
 
 /// The name of each column, and its width in characters. Scripts read columns by position, so a new one goes last.
-pub const COLUMNS: [(&str, u8); 14] = [
+pub const COLUMNS: [(&str, u8); 19] = [
     ("time", 24),
     ("kind", 14),
     ("in", 24),
@@ -19,7 +19,14 @@ pub const COLUMNS: [(&str, u8); 14] = [
     ("via", 14),
     ("account", 12),
     ("deposit_outpoint", 72),
+    ("unit", 6),
+    ("wallet", 72),
+    ("requested_by", 20),
+    ("approved_by", 20),
+    ("void_reason", 40),
 ];
+
+const UNIT: &str = "KAS";
 
 pub type StatementRow = [StatementCell; COLUMNS.len()];
 
@@ -31,7 +38,12 @@ pub enum StatementCell {
     Text(String),
 }
 
-pub fn of_item(item: &FeedItem, balance: Option<Sompi>) -> StatementRow {
+pub fn of_item(
+    item: &FeedItem,
+    balance: Option<Sompi>,
+    wallet: &str,
+    void_reason: Option<&str>,
+) -> StatementRow {
     let memo = if is_inherited(item) { Some("from the predecessor") } else { item.memo.as_deref() };
     let moved = item.amount_sompi.map(|moved| moved.0);
     let (came, left) = if item.kind == Kind::Deposit { (moved, None) } else { (None, moved) };
@@ -51,16 +63,23 @@ pub fn of_item(item: &FeedItem, balance: Option<Sompi>) -> StatementRow {
         // An empty cell would say that the deposit belongs to no account.
         if lacks_via(item) { text(Some("unknown")) } else { text(item.account) },
         text(item.deposit_outpoint.as_ref()),
+        text(Some(UNIT)),
+        text(Some(wallet)),
+        names(&item.requested_by),
+        names(&item.approved_by),
+        text(void_reason),
     ]
 }
 
 /// A row that is about the period, and not about an item.
-pub fn of_period(at: u64, kind: &str, balance: Option<Sompi>, memo: &str) -> StatementRow {
+pub fn of_period(at: u64, kind: &str, balance: Option<Sompi>, memo: &str, wallet: &str) -> StatementRow {
     COLUMNS.map(|(name, _)| match name {
         "time" => StatementCell::Time(at),
         "kind" => StatementCell::Text(kind.to_owned()),
         "balance" => amount(balance),
         "memo" => StatementCell::Text(memo.to_owned()),
+        "unit" => text(Some(UNIT)),
+        "wallet" => text(Some(wallet)),
         _ => StatementCell::Empty,
     })
 }
@@ -87,6 +106,10 @@ fn kind(item: &FeedItem) -> &'static str {
 
 fn amount(amount: Option<Sompi>) -> StatementCell {
     amount.map_or(StatementCell::Empty, StatementCell::Amount)
+}
+
+fn names(all: &[String]) -> StatementCell {
+    text((!all.is_empty()).then(|| all.join(" ")))
 }
 
 fn text(value: Option<impl ToString>) -> StatementCell {

@@ -121,7 +121,11 @@ mod tests {
     use calamine::{Data, Reader, Xlsx};
 
     use super::*;
-    use crate::commands::show::statement::rows::of_period;
+    use crate::commands::show::statement::rows;
+
+    fn of_period(at: u64, kind: &str, balance: Option<Sompi>, memo: &str) -> StatementRow {
+        rows::of_period(at, kind, balance, memo, "")
+    }
 
     const BALANCE: usize = 4;
     const MEMO: usize = 8;

@@ -44,8 +44,18 @@ pub struct Totals {
 pub struct StatementWriter<W> {
     out: W,
     body: Body,
+    wallet: String,
     /// The gaps that have no row yet, the earliest first.
     gaps: VecDeque<FeedGap>,
+}
+
+#[derive(serde::Serialize)]
+#[serde(rename_all = "camelCase")]
+struct Explained<'a> {
+    #[serde(flatten)]
+    item: &'a FeedItem,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    void_reason: Option<&'a str>,
 }
 
 enum Body {
@@ -85,7 +95,7 @@ impl Totals {
 }
 
 impl<W: Write + Send> StatementWriter<W> {
-    pub fn begin(mut out: W, format: StatementFormat, head: &StatementHead) -> Result<Self> {
+    pub fn begin(mut out: W, format: StatementFormat, head: &StatementHead, wallet: &str) -> Result<Self> {
         let StatementHead { group, member, from, to, opening, unaccounted } = head;
         let body = match format {
             StatementFormat::Csv => {
@@ -94,7 +104,7 @@ impl<W: Write + Send> StatementWriter<W> {
             }
             StatementFormat::Json => {
                 let fields = json!({
-                    "group": group, "member": member, "from": from, "to": to, "unaccounted": unaccounted,
+                    "group": group, "address": wallet, "member": member, "from": from, "to": to, "unaccounted": unaccounted,
                     "openingSompi": opening.map(|balance| balance.0.to_string()),
                 });
                 write!(out, "{{{},\"items\":[", inside(&fields))?;
@@ -102,16 +112,25 @@ impl<W: Write + Send> StatementWriter<W> {
             }
             StatementFormat::Xlsx => Body::Xlsx(Box::new(Sheets::new())),
         };
-        let mut writer = Self { out, body, gaps: unaccounted.iter().copied().collect() };
-        writer.row(rows::of_period(*from, "opening", *opening, &format!("group {group}, by {member}")))?;
+        let mut writer =
+            Self { out, body, wallet: wallet.to_owned(), gaps: unaccounted.iter().copied().collect() };
+        writer.row(rows::of_period(
+            *from,
+            "opening",
+            *opening,
+            &format!("group {group}, by {member}"),
+            wallet,
+        ))?;
         Ok(writer)
     }
 
-    pub fn item(&mut self, item: &FeedItem, balance: Option<Sompi>) -> Result<()> {
+    pub fn item(&mut self, item: &FeedItem, balance: Option<Sompi>, void_reason: Option<&str>) -> Result<()> {
         self.gaps_through(item.time.0)?;
-        let Body::Json { is_first } = &mut self.body else { return self.row(rows::of_item(item, balance)) };
+        let Body::Json { is_first } = &mut self.body else {
+            return self.row(rows::of_item(item, balance, &self.wallet, void_reason));
+        };
         let comma = if std::mem::take(is_first) { "" } else { "," };
-        Ok(write!(self.out, "{comma}\n{}", serde_json::to_string(item)?)?)
+        Ok(write!(self.out, "{comma}\n{}", serde_json::to_string(&Explained { item, void_reason })?)?)
     }
 
     /// Returns the warnings about the result.
@@ -123,7 +142,7 @@ impl<W: Write + Send> StatementWriter<W> {
     ) -> Result<Vec<String>> {
         self.gaps_through(u64::MAX)?;
         // The sums have no rows, or a spreadsheet's sum of a column would count everything twice.
-        self.row(rows::of_period(head.to, "closing", closing, ""))?;
+        self.row(rows::of_period(head.to, "closing", closing, "", &self.wallet))?;
         let warnings = match self.body {
             Body::Csv => Vec::new(),
             Body::Json { .. } => {
@@ -150,7 +169,7 @@ impl<W: Write + Send> StatementWriter<W> {
     fn gaps_through(&mut self, at: u64) -> Result<()> {
         while let Some(gap) = self.gaps.pop_front_if(|gap| gap.from.0 <= at) {
             let memo = format!("items may be missing until {}", time(gap.to.0));
-            self.row(rows::of_period(gap.from.0, "unaccounted", None, &memo))?;
+            self.row(rows::of_period(gap.from.0, "unaccounted", None, &memo, &self.wallet))?;
         }
         Ok(())
     }
@@ -217,7 +236,7 @@ mod tests {
             let mut item = FeedItem::new(String::new(), kind, UnixSeconds(1), 0, transaction, amount);
             item.reserve = reserve;
             totals.add(&item).unwrap();
-            if let [_, StatementCell::Text(kind), ..] = rows::of_item(&item, None) {
+            if let [_, StatementCell::Text(kind), ..] = rows::of_item(&item, None, "", None) {
                 kinds.push(kind);
             }
         }
@@ -231,10 +250,10 @@ mod tests {
         let (group, member) = (GroupId::from_bytes([1; 32]), "alpha".to_owned());
         let head = StatementHead { group, member, from: 10, to: 100, opening: None, unaccounted };
         let (mut out, transaction) = (Vec::new(), TransactionId::from_bytes([2; 32]));
-        let mut writer = StatementWriter::begin(&mut out, StatementFormat::Csv, &head).unwrap();
+        let mut writer = StatementWriter::begin(&mut out, StatementFormat::Csv, &head, "").unwrap();
         for at in items {
             let item = FeedItem::new(at.to_string(), Kind::Deposit, UnixSeconds(*at), 0, transaction, None);
-            writer.item(&item, None).unwrap();
+            writer.item(&item, None, None).unwrap();
         }
         writer.end(&head, &Totals::default(), None).unwrap();
         let text = String::from_utf8(out).unwrap();

@@ -25,7 +25,7 @@ fn a_harmless_list_is_paid_or_names_what_is_in_the_way() {
     ];
     for name in names("harmless") {
         let expected = unusual.iter().find(|(file, _)| *file == name).map_or(USUAL, |(_, words)| words);
-        let (Ok(result) | Err(result)) = outcome(&format!("harmless/{name}"), Options::default());
+        let (Ok(result) | Err(result)) = outcome(&format!("harmless/{name}"), Format::default());
         assert!(result.contains(expected), "{name}: {result}");
     }
 }
@@ -49,21 +49,21 @@ fn an_ambiguous_list_stops_unless_its_doubt_is_in_free_text() {
         ("team-prize.csv", "line 4: "),
         ("unlabelled-second-amount.csv", "line 3: \"82.75\" follows the amount"),
         ("net.csv", "\"Amount\" and \"Net\""),
-        ("status-paid.csv", "line 2: \"paid\" in the column \"Status\" says that the line was paid already"),
-        ("status-rejected.csv", "line 3: \"rejected\" in the column \"Status\" says that the line must not"),
-        ("status-mixed.csv", "line 2: \"completed\" in the column \"status\""),
+        ("status-paid.csv", "differ in the column \"Status\""),
+        ("status-rejected.csv", "differ in the column \"Status\""),
+        ("status-mixed.csv", "differ in the column"),
+        ("pending-with-txid.csv", "differ in the column \"txid\""),
+        ("approved-no.csv", "--where \"Approved\"=VALUE"),
     ];
     let shown = [
-        ("approved-no.csv", "Approved: yes 2, no 1"),
         ("pool-units-disagree.csv", "sompi: 12050000000, 7525000000, 3100000000"),
         ("memo-usd.csv", "Note: USD 2, EUR 1"),
         ("es-importe-en-letras.csv", "ciento treinta"),
         ("invoice-twice.csv", "Hosting March (reminder)"),
-        ("pending-with-txid.csv", "txid: 9f3c07be"),
         ("wallet-in-memo.csv", "a new wallet"),
         ("cell-comment.xlsx", "has comments"),
     ];
-    let outcome = |name| outcome(&format!("ambiguous/{name}"), Options::default());
+    let outcome = |name| outcome(&format!("ambiguous/{name}"), Format::default());
     for (name, words) in stopped {
         assert!(outcome(name).is_err_and(|error| error.contains(words)), "{name}: {:?}", outcome(name));
     }
@@ -75,9 +75,9 @@ fn an_ambiguous_list_stops_unless_its_doubt_is_in_free_text() {
 
 #[test]
 fn a_flag_chooses_between_two_candidates() {
-    let address = |name: &str| Options { address_column: Some(name.to_owned()), ..Options::default() };
-    let amount = |name: &str| Options { amount_column: Some(name.to_owned()), ..Options::default() };
-    let sheet = |name: &str| Options { sheet: Some(name.to_owned()), ..Options::default() };
+    let address = |name: &str| Format { address_column: Some(name.to_owned()), ..Format::default() };
+    let amount = |name: &str| Format { amount_column: Some(name.to_owned()), ..Format::default() };
+    let sheet = |name: &str| Format { sheet: Some(name.to_owned()), ..Format::default() };
     let other = "pays pfysqp 10, w562s2 20, esjg0y 30\n";
     for (name, options, expected) in [
         ("ambiguous/two-addresses.csv", address("payout_address"), USUAL),
@@ -87,7 +87,7 @@ fn a_flag_chooses_between_two_candidates() {
         ("harmless/payroll-net-pay.xlsx", amount("Net to pay (KAS)"), USUAL),
         (
             "harmless/treasury-transfers.csv",
-            Options { decimal_mark: Some(list::DecimalMark::Point), ..address("to_address") },
+            Format { decimal_mark: Some(list::DecimalMark::Point), ..address("to_address") },
             USUAL,
         ),
         ("harmless/treasury-transfers.csv", amount("amount_sompi"), "has another unit"),
@@ -102,16 +102,15 @@ fn a_flag_chooses_between_two_candidates() {
 }
 
 /// The payments with the overview, or the first error at a group that has none of the ids.
-fn outcome(name: &str, options: Options) -> Result<String, String> {
-    let Reading { list, overview, objections, .. } =
-        match read(&path(name), "desk", Network::Simnet, &options) {
-            Err(error)
-                if matches!(error.downcast_ref(), Some(ListError::NoIds | ListError::UnchosenIds(_))) =>
-            {
-                return outcome(name, Options { name: Some("may".to_owned()), ..options });
-            }
-            read => read.map_err(|error| format!("{error:#}"))?,
-        };
+fn outcome(name: &str, options: Format) -> Result<String, String> {
+    let Reading { list, overview, statuses, .. } = match read(&path(name), "desk", Network::Simnet, &options)
+    {
+        Err(error) if matches!(error.downcast_ref(), Some(ListError::NoIds | ListError::UnchosenIds(_))) => {
+            return outcome(name, Format { name: Some("may".to_owned()), ..options });
+        }
+        read => read.map_err(|error| format!("{error:#}"))?,
+    };
+    let objections = std::collections::BTreeMap::from_iter(statuses.objections(|_| list::Standing::New));
     let mut payments = Vec::new();
     for line in list.lines {
         let request = objections.get(&line.number).cloned().map_or(line.request, Err);

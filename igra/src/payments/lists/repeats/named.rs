@@ -10,7 +10,7 @@ use anyhow::Result;
 use igra_api::{EventAnswer, EventQuery, FeedItem, FeedItemKind, FeedQuery, ProvisionalQuery, routes};
 use igra_core::SessionState;
 use igra_group::Sompi;
-use igra_lists::is_derived_id;
+use igra_lists::{is_derived_id, scope_of};
 use igra_tx::EventKey;
 
 use super::other_ids::{FROM_NAME, RECENT_SECONDS, problem};
@@ -121,7 +121,9 @@ fn periods(now: u64) -> Vec<(u64, Option<u64>)> {
 impl<'a> Latest<'a> {
     fn new(payments: &'a [ListPayment]) -> Self {
         let is_wanted = |line: &&ListPayment| {
-            line.state.is_none() && !is_derived_id(&line.request.id, &line.request.recipient)
+            line.state.is_none()
+                && line.scope_bytes == 0
+                && !is_derived_id(&line.request.id, &line.request.recipient)
         };
         let entry = |line: &'a ListPayment| {
             (
@@ -155,7 +157,12 @@ impl<'a> Latest<'a> {
         let Some(line) = lines.get(&(recipient, amount)).map(|matches| matches.line) else { return };
         let Some(matches) = self.by_money.get_mut(&(line.request.recipient.as_str(), amount)) else { return };
         match id {
-            Some(id) if is_derived_id(id, recipient) => {
+            Some(id)
+                if is_derived_id(id, recipient)
+                    || id
+                        .strip_suffix(&line.request.id)
+                        .is_some_and(|name| name.ends_with(&scope_of(""))) =>
+            {
                 matches.named = matches.named.take().max(Some((time, id.to_owned())))
             }
             Some(_) => matches.other = matches.other.max(Some(time)),

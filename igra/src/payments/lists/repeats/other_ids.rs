@@ -12,7 +12,7 @@ use igra_scripts::reserve::DAA_PER_SECOND;
 use crate::payments::{
     follow::moves_same_money,
     lists::{
-        batches,
+        batches, check,
         lines::{ListPayment, Problem, Recorded},
         results::Fate,
     },
@@ -52,7 +52,13 @@ pub async fn in_group(payments: &[ListPayment], payer: &mut Payer) -> Result<Vec
     let (asked, mut problems) = (keys.zip(0..).collect(), Vec::new());
     batches::look_up(&mut payer.signers, asked, |at, event| {
         let (payment, id) = twins[at];
-        let is_recent = event.depth.is_none_or(|depth| depth <= RECENT_SECONDS * DAA_PER_SECOND);
+        // A name says that the list's own ids recur.
+        let recent = if payment.scope_bytes > 0 && id == payment.scope_and_id().1 {
+            check::DAY
+        } else {
+            RECENT_SECONDS
+        };
+        let is_recent = event.depth.is_none_or(|depth| depth <= recent * DAA_PER_SECOND);
         if is_recent
             && event.state != SessionState::Void
             && moves_same_money(&event, &payment.request) != Some(false)

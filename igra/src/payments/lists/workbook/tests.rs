@@ -191,7 +191,7 @@ fn one_payment() -> String {
 
 fn first_line(rows: &str, decimal_mark: Option<DecimalMark>) -> Result<String> {
     let (text, _) = read(&workbook(&[("visible", rows)]))?;
-    let options = Options { name: None, decimal_mark };
+    let options = Options { name: None, decimal_mark, ..Options::default() };
     let line = list::read(text.as_bytes(), "desk", Network::Simnet, &options, &Default::default())?
         .list
         .lines

@@ -135,11 +135,11 @@ fn check(folder: &str, cases: &[Case]) {
 /// The payments with the warnings, or the first error. Ids that are derived from a name are left out.
 fn result(file: &Path, flags: &str) -> String {
     let value = |flag: &str| flags.split(';').find_map(|pair| pair.strip_prefix(flag)).map(str::to_owned);
-    let options = Options {
+    let options = Format {
         name: value("name="),
         id_column: value("id="),
         amount_column: value("amount="),
-        ..Options::default()
+        ..Format::default()
     };
     let list = match read(file, "desk", Network::Simnet, &options) {
         Ok(reading) => reading.list,
