@@ -139,7 +139,7 @@ async fn awaits_coins(stage: &Stage) -> Result<()> {
             signer.says("history", "pass", "");
             signer.says("frozen", "warn", "frozen by anna: laptop stolen");
             look_again(&ground, &signer).await?;
-            ground.condition("treasury", "Available", "False", "Frozen").await?;
+            ground.condition("treasury", "Available", "Unknown", "Frozen").await?;
             signer.says("frozen", "pass", "");
             look_again(&ground, &signer).await?;
             ground.condition("treasury", "Available", "True", "QuorumReady").await.map(drop)
