@@ -272,7 +272,7 @@ impl Finding {
         format!("{check}{self}").replace(char::is_control, " ")
     }
 
-    /// What is true of both, if they are the same but for their progress.
+    /// One finding for both, if they are the same but for their progress.
     pub(crate) fn shared_with(&self, other: &Self) -> Option<Self> {
         let mut shared = self.clone();
         match (&mut shared, other) {
@@ -284,10 +284,9 @@ impl Finding {
             (
                 Self::Quarantined { causes, missing, .. },
                 Self::Quarantined { causes: theirs, missing: other, .. },
-            ) if causes == theirs
-                && missing.contains(&Missing::Confirmation)
-                && other.contains(&Missing::Confirmation) =>
-            {
+            ) if missing.contains(&Missing::Confirmation) && other.contains(&Missing::Confirmation) => {
+                // A member finds more causes as it reads the chain.
+                causes.extend(theirs);
                 missing.retain(|it| other.contains(it));
             }
             _ if self == other => {}

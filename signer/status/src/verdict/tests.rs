@@ -21,6 +21,22 @@ fn members_that_differ_only_in_their_progress_share_a_cause() {
 }
 
 #[test]
+fn members_that_await_a_recovery_share_a_cause_whatever_each_has_noticed() {
+    use igra_core::{Missing, QuarantineCause::*};
+    let lost = |causes: &[_]| Quarantined {
+        causes: causes.iter().copied().collect(),
+        missing: vec![Missing::Confirmation],
+        waits_for_resume: false,
+    };
+    let both = lost(&[StoreEmpty, SignatureUnknown]);
+
+    let findings = [lost(&[StoreEmpty]), both.clone(), lost(&[SignatureUnknown]), both.clone()];
+    let causes = evidence(&findings, Vec::new()).verdict().causes;
+
+    assert_eq!(Vec::from_iter(causes.into_iter().map(|it| it.finding)), [both]);
+}
+
+#[test]
 fn a_freeze_binds_members_out_of_sight_only_if_they_are_connected_and_all_in_sight_have_it() {
     let state = |in_sight: usize, is_up| {
         let mut evidence = evidence(&[Frozen], Vec::new());
