@@ -38,10 +38,19 @@ impl Node {
     /// Mines until the node has forgotten every block that it has now. It forgets many at once.
     pub async fn forget(&self) -> Result<()> {
         let blocks = self.memory.context("this node forgets nothing")? * 3 / 2;
+        let score =
+            async |field: &str| self.get("state").await?[field].as_u64().context("the node gave no state");
+        let known = score("virtualDaaScore").await?;
         for _ in 0..blocks.div_ceil(100) {
             self.mine(100).await?;
         }
-        Ok(())
+        // The node prunes in the background, and falls behind on a busy machine.
+        until("the node to prune its blocks", 300, async || {
+            self.mine(20).await?;
+            let oldest = score("remembersFromDaa").await?;
+            Ok(if oldest > known { Ok(()) } else { Err(format!("it still has the DAA score {oldest}")) })
+        })
+        .await
     }
 
     async fn start_with(environment: Environment, memory: Option<u64>) -> Result<Self> {
