@@ -45,7 +45,7 @@ pub(super) fn check_row(head: &Head<'_>, columns: &Columns, row: &table::Row<'_>
             && !field.contains(|it: char| it.is_ascii_digit());
         let is_ignored = columns.unused().any(|it| it == at)
             && !units::is_currency_column(name)
-            && !status::is_column(name);
+            && !status::is_status_header(name);
         is_word && is_ignored && !name.is_empty()
     };
     match (0..row.width()).find(|at| row.field(*at).contains(REPLACEMENT) && !is_harmless(*at)) {

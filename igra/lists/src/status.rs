@@ -16,6 +16,8 @@ use super::{
 const MAX_COLUMNS: usize = 64;
 /// A column with more values has names or free text, unless its header says that it has a status.
 const MAX_VALUES: usize = 16;
+/// A column that sorts the lines into at most this many kinds may have a status in any language.
+const MAX_KINDS: usize = 5;
 const SHOWN_VALUES: usize = 6;
 /// In a condition, it stands for every value.
 const ANY: &str = "*";
@@ -26,6 +28,12 @@ const HEADERS: &str =
     "status state approval decision estado statut stato durum zahlungsstatus статус 状态 状態 상태";
 /// "Approval date" has no status.
 const DETAIL_WORDS: &str = "date time id by";
+/// A header of only these words is exempt from `has_kinds`. Omitting a word only stops more lists, but adding one can let
+/// a line be paid that is not due.
+const DESCRIBING_WORDS: &str = "name first last department dept team division office branch site location city country \
+    region role title position job category project client customer vendor supplier merchant company employee payee user \
+    pool worker period month week cost center centre description hours days quantity bonus fee business unit \
+    invoice currency ccy type scheme";
 /// With any other word, as in "KYC status", the value "completed" is not about the payment.
 const PAYMENT_WORDS: &str = "payment payout pay withdrawal withdraw transfer transaction tx request invoice";
 const REFUSED_WORDS: &str = "rejected reject declined denied refused cancelled canceled cancel failed failure void voided \
@@ -51,7 +59,7 @@ pub enum Standing {
     Other,
 }
 
-/// The columns of a list that have a status, yes and no, or text on only some lines.
+/// The columns of a list that have a status, yes and no, a few repeated values, or text on only some lines.
 #[derive(Debug, Default)]
 pub struct Statuses {
     lines: Vec<usize>,
@@ -95,7 +103,7 @@ impl Statuses {
     pub(super) fn find(head: &Head<'_>, columns: &Columns, selection: &Selection) -> Self {
         let open = columns.unused().filter(|at| !selection.0.contains_key(at));
         let mut open = Vec::from_iter(open);
-        open.sort_by_key(|at| !is_column(head.name(*at)));
+        open.sort_by_key(|at| !is_status_header(head.name(*at)));
         let columns = open.into_iter().take(MAX_COLUMNS).map(|at| Column::new(head, at));
         let mut all = Self { lines: Vec::new(), columns: columns.collect() };
         for row in head.payments() {
@@ -122,7 +130,7 @@ impl Column {
             name: name.to_owned(),
             label: label(head, at),
             flag: flag_value(head, at),
-            has_status_header: is_column(name) && !words::has(name, DETAIL_WORDS),
+            has_status_header: is_status_header(name) && !words::has(name, DETAIL_WORDS),
             values: HashMap::new(),
             of_lines: Vec::new(),
         }
@@ -147,12 +155,24 @@ impl Column {
         };
         self.has_status_header
             || self.has_few_values() && (self.values.keys().any(is_status) || self.has_yes_and_no())
+            || self.has_kinds()
     }
 
-    /// A reason, a signature or a transaction marks its line. A bonus does not.
+    /// Whether a few words or codes repeat in the column. A number of one or two digits counts as a code.
+    fn has_kinds(&self) -> bool {
+        let is_kind = |value: &String| value.len() <= 2 || value.contains(char::is_alphabetic);
+        let header = words::all(&self.name);
+        self.values.len() <= MAX_KINDS.min(self.of_lines.len().saturating_sub(1))
+            && self.values.keys().all(is_kind)
+            && !words::has(&self.name, DETAIL_WORDS)
+            && (header.is_empty() || !header.iter().all(|word| is_among(word, DESCRIBING_WORDS)))
+    }
+
+    /// A reason, a date, a signature or a transaction marks its line. A bonus does not.
     fn is_partly_filled(&self) -> bool {
         let is_text = |value: &String| {
-            value != FILLED && !value.chars().all(|it| it.is_ascii_digit() || ".,".contains(it))
+            let is_date = value.split('.').count() == 3;
+            value != FILLED && (is_date || !value.chars().all(|it| it.is_ascii_digit() || ".,".contains(it)))
         };
         self.values.contains_key("")
             && (self.values.keys().any(is_text) || words::has(&self.name, PAID_WORDS))
@@ -211,7 +231,7 @@ impl Column {
     }
 }
 
-pub(super) fn is_column(name: &str) -> bool {
+pub(super) fn is_status_header(name: &str) -> bool {
     words::has(name, HEADERS)
 }
 

@@ -286,7 +286,8 @@ impl Run<'_> {
             }
             Output::Text => println!(
                 "Nothing is sent yet: {needed} approvers must sign, and {} too few signatures, starting with line {first}.\n\
-                 Send {} to the next approver, who puts it beside their copy of the list, and runs: igra approve --file {}",
+                 Send {} to the next approver, who puts it beside their copy of the list, and runs this with the same \
+                 --name, --where and column flags as you: igra approve --file {}",
                 plural(lacking.len(), "line has", "lines have"),
                 file.display(),
                 shell_word(&list.file_name().unwrap_or_default().to_string_lossy())
