@@ -192,17 +192,17 @@ pub struct DestinationsSpec {
 #[derive(KubeSchema, Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 #[x_kube(validation = rules::one_kind_of_source())]
+#[x_kube(validation = rules::longest_deadline())]
 pub struct SourceSpec {
     /// The name by which requests refer to this source.
     #[schemars(length(min = 1, max = 40))]
     #[x_kube(validation = rules::object_name())]
     pub name: String,
     /// How long after first seeing a request a member may still approve it for the first time, for example `90m`. If
-    /// the request has its own deadline, the earlier one applies. At most `720h` (30 days). Defaults to `24h` for an
-    /// `api` source, and to `720h` for a bridge.
+    /// the request has its own deadline, the earlier one applies. For an `api` source it is at most `720h` (30 days),
+    /// and defaults to `24h`. For a bridge it is at most `87600h`, and defaults to `720h`.
     #[schemars(length(max = 24))]
     #[x_kube(validation = rules::duration("deadline"))]
-    #[x_kube(validation = rules::at_most_30_days("deadline"))]
     pub deadline: Option<String>,
     /// The maximum number of this source's requests that may be waiting for payment at the same time. Further requests
     /// get the error `too_many_waiting` and can be retried later. Defaults to 10000.

@@ -263,10 +263,11 @@ pub(crate) fn duration(field: &str) -> Rule {
         .message(format!("{field} must be a duration, for example 30s, 90m, 24h or 1h30m").as_str())
 }
 
-pub(crate) fn at_most_30_days(field: &str) -> Rule {
+pub(crate) fn longest_deadline() -> Rule {
     // A text that is not a duration breaks the rule `duration` only.
-    Rule::new("!self.matches('^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$') || self == '' || duration(self) <= duration('720h')")
-        .message(format!("{field} must be at most 720h (30 days)").as_str())
+    let rule = "!has(self.deadline) || !self.deadline.matches('^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$') || \
+                self.deadline == '' || duration(self.deadline) <= duration(has(self.api) ? '720h' : '87600h')";
+    at(".deadline", rule, "deadline must be at most 720h (30 days), or 87600h for a bridge")
 }
 
 pub(crate) fn approvals_at_most_approvers() -> Rule {

@@ -1,5 +1,6 @@
 //! Makes, sends, finds and follows payment requests.
 
+pub mod bridge_message;
 pub mod consent;
 pub mod explanation;
 pub mod fees;

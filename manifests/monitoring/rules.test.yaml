@@ -859,10 +859,11 @@ tests:
 - interval: 1m
   input_series:
   - {series: 'igra_relay_trouble{namespace="bridge", group="cut", kind="origin"}', values: 0+0x30 1+0x30}
-  - {series: 'igra_relay_messages{namespace="bridge", group="refused", state="unpayable"}', values: 0+0x30 1+0x30}
+  - {series: 'igra_relay_trouble{namespace="bridge", group="refused", kind="decimals"}', values: 0+0x30 1+0x30}
   - {series: 'igra_relay_oldest_timestamp_seconds{namespace="bridge", group="slow"}', values: 60+0x60}
   - {series: 'igra_relay_head_timestamp_seconds{namespace="bridge", group="stale"}', values: 60+0x60}
   - {series: 'igra_relay_head_timestamp_seconds{namespace="bridge", group="idle"}', values: 60+60x60}
+  - {series: 'igra_relay_messages{namespace="bridge", group="idle", state="unpayable"}', values: 1+0x60}
   - {series: 'up{namespace="bridge", group="down", job="igra-relay"}', values: 1+0x30 0+0x30}
   - {series: 'igra_relay_oldest_timestamp_seconds{namespace="bridge", group="idle"}', values: 0+0x60}
   alert_rule_test:
@@ -874,37 +875,93 @@ tests:
       exp_annotations:
         summary: Bridge messages for group cut are not being paid
         description: >-
-          A relayer of bridge/cut is down or lagging, cannot reach the origin chain, a validator or the group, or has a
-          message that is unpayable or has waited for more than 30 minutes.
+          A relayer of bridge/cut is down or lagging, cannot reach the origin chain, a validator or the group, has found wrong
+          decimals, or has a message that has waited for more than 30 minutes.
         runbook: docs/runbook.md#a-bridge-message-is-not-paid
     - exp_labels: {namespace: bridge, group: refused, severity: warning}
       exp_annotations:
         summary: Bridge messages for group refused are not being paid
         description: >-
-          A relayer of bridge/refused is down or lagging, cannot reach the origin chain, a validator or the group, or
-          has a message that is unpayable or has waited for more than 30 minutes.
+          A relayer of bridge/refused is down or lagging, cannot reach the origin chain, a validator or the group, has found wrong
+          decimals, or has a message that has waited for more than 30 minutes.
         runbook: docs/runbook.md#a-bridge-message-is-not-paid
     - exp_labels: {namespace: bridge, group: slow, severity: warning}
       exp_annotations:
         summary: Bridge messages for group slow are not being paid
         description: >-
-          A relayer of bridge/slow is down or lagging, cannot reach the origin chain, a validator or the group, or has a
-          message that is unpayable or has waited for more than 30 minutes.
+          A relayer of bridge/slow is down or lagging, cannot reach the origin chain, a validator or the group, has found wrong
+          decimals, or has a message that has waited for more than 30 minutes.
         runbook: docs/runbook.md#a-bridge-message-is-not-paid
     - exp_labels: {namespace: bridge, group: stale, severity: warning}
       exp_annotations:
         summary: Bridge messages for group stale are not being paid
         description: >-
-          A relayer of bridge/stale is down or lagging, cannot reach the origin chain, a validator or the group, or has
-          a message that is unpayable or has waited for more than 30 minutes.
+          A relayer of bridge/stale is down or lagging, cannot reach the origin chain, a validator or the group, has found wrong
+          decimals, or has a message that has waited for more than 30 minutes.
         runbook: docs/runbook.md#a-bridge-message-is-not-paid
     - exp_labels: {namespace: bridge, group: down, severity: warning}
       exp_annotations:
         summary: Bridge messages for group down are not being paid
         description: >-
-          A relayer of bridge/down is down or lagging, cannot reach the origin chain, a validator or the group, or has a
-          message that is unpayable or has waited for more than 30 minutes.
+          A relayer of bridge/down is down or lagging, cannot reach the origin chain, a validator or the group, has found wrong
+          decimals, or has a message that has waited for more than 30 minutes.
         runbook: docs/runbook.md#a-bridge-message-is-not-paid
+
+# One bridge gets an unpayable message of 5 KAS, which stays on the list. Two others get a steady stream.
+- interval: 1m
+  input_series:
+  - {series: 'igra_relay_unpayable_sompi{namespace="bridge", group="wrong"}', values: 0+0x10 500000000+0x90}
+  - {series: 'igra_relay_unpayable_sompi{namespace="bridge", group="teased"}', values: 0+1x100}
+  - {series: 'igra_relay_unpayable_sompi{namespace="bridge", group="steady"}', values: 60000000000+100000000x100}
+  alert_rule_test:
+  - {alertname: IgraRelayUnpayable, eval_time: 14m, exp_alerts: []}
+  - alertname: IgraRelayUnpayable
+    eval_time: 20m
+    exp_alerts:
+    - exp_labels: {namespace: bridge, group: wrong, severity: warning}
+      exp_annotations:
+        summary: Group wrong has rejected bridge messages
+        description: Within the last hour, users have burned tokens for messages that bridge/wrong rejects.
+        runbook: docs/runbook.md#a-bridge-message-is-rejected
+  - {alertname: IgraRelayUnpayable, eval_time: 75m, exp_alerts: []}
+
+# One validator stops signing.
+- interval: 1m
+  input_series:
+  - {series: 'igra_relay_validator_silent_seconds{namespace="bridge", group="warp", location="https://a.example"}', values: 0+60x50}
+  - {series: 'igra_relay_validator_silent_seconds{namespace="bridge", group="warp", location="https://b.example"}', values: 60+0x50}
+  alert_rule_test:
+  - {alertname: IgraRelayValidatorSilent, eval_time: 39m, exp_alerts: []}
+  - alertname: IgraRelayValidatorSilent
+    eval_time: 45m
+    exp_alerts:
+    - exp_labels: {namespace: bridge, group: warp, location: "https://a.example", severity: warning}
+      exp_annotations:
+        summary: A validator of the bridge of group warp has stopped signing
+        description: >-
+          https://a.example lacks the checkpoints of confirmed messages. If more validators stop, bridge/warp cannot pay.
+        runbook: docs/runbook.md#a-bridge-message-is-not-paid
+
+# The funds cover the supply, but not the unpaid messages as well. Another bridge has no supply to compare.
+- interval: 1m
+  input_series:
+  - {series: 'igra_relay_supply_sompi{namespace="bridge", group="warp"}', values: 900000000+0x50}
+  - {series: 'igra_relay_unpaid_sompi{namespace="bridge", group="warp"}', values: 100000000+0x10 300000000+0x40}
+  - {series: 'igra_relay_backing_sompi{namespace="bridge", group="warp"}', values: 1000000000+0x50}
+  - {series: 'igra_relay_unpaid_sompi{namespace="bridge", group="exits"}', values: 5+0x50}
+  - {series: 'igra_relay_backing_sompi{namespace="bridge", group="exits"}', values: 0+0x50}
+  alert_rule_test:
+  - {alertname: IgraBridgeUnderbacked, eval_time: 39m, exp_alerts: []}
+  - alertname: IgraBridgeUnderbacked
+    eval_time: 45m
+    exp_alerts:
+    - exp_labels: {namespace: bridge, group: warp, severity: critical}
+      exp_annotations:
+        summary: Group warp cannot cover the supply of its bridge's token
+        description: >-
+          The tokens and the unpaid messages exceed the funds of bridge/warp by 2 KAS, so the last holders could not
+          withdraw.
+        runbook: docs/runbook.md#a-bridge-is-not-fully-backed
 
 # Both replicas of the operator report a backup that keeps failing. The relayer recovers, and the forwarder is removed.
 - interval: 1m

@@ -552,8 +552,7 @@ groups:
   - alert: IgraRelayStuck
     expr: |
       max by (namespace, group) (
-        igra_relay_trouble{kind=~"origin|members|validator"} == 1
-        or igra_relay_messages{state="unpayable"} > 0
+        igra_relay_trouble{kind=~"origin|members|validator|decimals"} == 1
         or time() - (igra_relay_oldest_timestamp_seconds > 0) > 1800
         or time() - (igra_relay_head_timestamp_seconds > 0) > 1800
         or igra_relay_blocks_behind > 0
@@ -565,8 +564,44 @@ groups:
       summary: Bridge messages for group {{ $labels.group }} are not being paid
       description: >-
         A relayer of {{ $labels.namespace }}/{{ $labels.group }} is down or lagging, cannot reach the origin chain, a
-        validator or the group, or has a message that is unpayable or has waited for more than 30 minutes.
+        validator or the group, has found wrong decimals, or has a message that has waited for more than 30 minutes.
       runbook: docs/runbook.md#a-bridge-message-is-not-paid
+
+  # Anybody can send an unpayable message. So their sum must grow by 1 KAS and by a tenth, which nobody can keep up.
+  - alert: IgraRelayUnpayable
+    expr: |
+      max by (namespace, group) (igra_relay_unpayable_sompi - 1.1 * min_over_time(igra_relay_unpayable_sompi[1h])) >= 1e8
+    for: 5m
+    labels: {severity: warning}
+    annotations:
+      summary: Group {{ $labels.group }} has rejected bridge messages
+      description: >-
+        Within the last hour, users have burned tokens for messages that {{ $labels.namespace }}/{{ $labels.group }}
+        rejects.
+      runbook: docs/runbook.md#a-bridge-message-is-rejected
+
+  - alert: IgraRelayValidatorSilent
+    expr: max by (namespace, group, location) (igra_relay_validator_silent_seconds) > 1800
+    for: 10m
+    labels: {severity: warning}
+    annotations:
+      summary: A validator of the bridge of group {{ $labels.group }} has stopped signing
+      description: >-
+        {{ $labels.location }} lacks the checkpoints of confirmed messages. If more validators stop,
+        {{ $labels.namespace }}/{{ $labels.group }} cannot pay.
+      runbook: docs/runbook.md#a-bridge-message-is-not-paid
+
+  - alert: IgraBridgeUnderbacked
+    expr: |
+      max by (namespace, group) (igra_relay_supply_sompi + igra_relay_unpaid_sompi - igra_relay_backing_sompi) / 1e8 > 0
+    for: 30m
+    labels: {severity: critical}
+    annotations:
+      summary: Group {{ $labels.group }} cannot cover the supply of its bridge's token
+      description: >-
+        The tokens and the unpaid messages exceed the funds of {{ $labels.namespace }}/{{ $labels.group }} by
+        {{ $value }} KAS, so the last holders could not withdraw.
+      runbook: docs/runbook.md#a-bridge-is-not-fully-backed
 
 # Several forwarders may run for one group. One that works is enough.
 - name: igra-forwarder

@@ -8,11 +8,7 @@ use igra_config::HexBytes;
 
 use crate::{
     connect::urls::CompanionUrlFlags,
-    jobs::relay::{
-        RelayerJob,
-        scan::Depth,
-        state::{self, Route},
-    },
+    jobs::relay::{RelayerJob, by_hand::Release, listing, scan::Depth, state::Route},
     terminal::Output,
     web,
 };
@@ -54,17 +50,22 @@ pub struct Relay {
     /// How long to wait when there is nothing to do. A longer time saves calls to the EVM node
     #[arg(long, value_name = "TIME", default_value = "2s")]
     poll: humantime::Duration,
-    /// Skip the message with this id. It must be cancelled, permanently unpayable, or reverted on the origin chain
+    /// Skip the message with this id. It must be cancelled, permanently unpayable, or reverted on the origin chain.
+    /// A void message needs no such flag
     #[arg(long, value_name = "ID")]
     dismiss: Vec<HexBytes<32>>,
     /// Confirm that no other wallet has paid a message with this nonce or a higher one. The relayer asks for this if the
     /// group's first message is older than the relayer
     #[arg(long, value_name = "NONCE")]
     unpaid_from: Option<u64>,
+    /// Deliver the messages that are held because somebody may have paid them by hand. First cancel those that were paid.
+    /// The relayer prints the code
+    #[arg(long, value_name = "CODE")]
+    release: Option<Release>,
     /// Has no effect. The operator passes it, because a relayer of 0.4 believes a member without a proof otherwise
     #[arg(long = "require-proofs", hide = true)]
     _require_proofs: bool,
-    /// Serve /metrics, /health/live and /health/ready at this address
+    /// Serve /metrics, /health/live and /health/ready at this address, and the messages for `igra why --relayer`
     #[arg(long, value_name = "IP:PORT")]
     metrics: Option<SocketAddr>,
 }
@@ -96,7 +97,7 @@ struct OriginFlags {
 impl Relay {
     pub async fn run(self) -> Result<()> {
         let Some(reading) = self.reading.as_ref().filter(|_| !self.list) else {
-            return state::print(&self.state, self.output);
+            return listing::print(&self.state, self.output);
         };
         let OriginFlags { mailbox, tree_hook, sender, destination, from_block, depth } = *reading;
         let gets_credentials = |place: &&String| place.starts_with("s3://") && web::has_s3_credentials();
@@ -123,6 +124,7 @@ impl Relay {
             poll: self.poll.into(),
             dismiss: self.dismiss,
             unpaid_from: self.unpaid_from.or(self.urls.allowed().greatest("unpaidFrom")),
+            release: self.release.or(self.urls.allowed().value("release")),
             metrics: self.metrics,
         };
         job.run().await

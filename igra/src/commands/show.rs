@@ -6,6 +6,7 @@ mod held;
 mod limits;
 mod statement;
 mod version;
+mod warp_recipient;
 
 use anyhow::Result;
 use clap::Subcommand;
@@ -31,6 +32,9 @@ pub enum Show {
     /// Show a member's audit log.
     #[command(after_help = audit::EXAMPLES)]
     Audit(audit::Audit),
+    /// Print a Kaspa address as the 32 bytes that a Hyperlane token transfer needs.
+    #[command(after_help = warp_recipient::EXAMPLES)]
+    WarpRecipient(warp_recipient::WarpRecipient),
     /// Show the versions of this program, the operator and the members.
     #[command(after_help = version::EXAMPLES)]
     Version(version::Version),
@@ -46,6 +50,7 @@ impl Show {
             Self::Limits(command) => command.run().await,
             Self::Statement(command) => command.run().await,
             Self::Audit(command) => command.run().await,
+            Self::WarpRecipient(command) => command.run(),
             Self::Version(command) => command.run().await,
             Self::Completions(command) => command.run(cli()),
         }

@@ -1,21 +1,41 @@
 //! `igra why`: says what a payment waits for.
 
-use anyhow::Result;
-use clap::Args;
+use std::time::Duration;
 
-use crate::{connect::Target, payments::lookup::Which, terminal::Output};
+use anyhow::{Context, Result, bail};
+use clap::Args;
+use igra_api::{Client, client::Url, routes::Route};
+use igra_crds::role::Role;
+use igra_tx::EventKey;
+use tokio::time::timeout;
+
+use crate::{
+    connect::{ClusterGroup, Target, port_forward::PortForward},
+    payments::{
+        bridge_message::{Lookup, MESSAGES},
+        lookup::{Payment, Unknown, Which},
+    },
+    terminal::{Output, Progress, in_words},
+};
 
 pub const EXAMPLES: &str = "Examples:
   igra why invoice-17
   igra why invoice-17 --source desk --output json
   igra why invoice-17 --url https://treasury.example.org --access anna
+  igra why 0x5c1f… --group bridge
 
-Each member reports what the payment is waiting for, and what would unblock it.";
+Each member reports what the payment is waiting for, and what would unblock it. For the id of a Hyperlane message, the
+relayer reports too, because the members store no message that they reject.";
+
+const RELAYER_TIMEOUT: Duration = Duration::from_secs(10);
 
 #[derive(Args, Debug)]
 pub struct Why {
     #[command(flatten)]
     which: Which,
+    /// The URL of a relayer's --metrics address [default: the group's relayer on Kubernetes]
+    #[arg(long, value_name = "URL")]
+    relayer: Option<Url>,
     #[arg(long, value_enum, default_value_t)]
     output: Output,
     #[command(flatten)]
@@ -26,9 +46,50 @@ impl Why {
     pub async fn run(self) -> Result<()> {
         let mut members = self.target.readers(&[]).await?;
         let (network, signers) = (members.wallet.network, &mut members.signers);
-        let mut payment = self.which.find(network, signers).await?;
+        let key = self.which.as_key().filter(|_| self.which.source.is_none());
+        let asked = async { Some(look_up(self.relayer(members.in_cluster.as_ref())?, key?).await) };
+        let (found, lookup) = tokio::join!(self.which.find(network, signers), asked);
+        let lookup = lookup.and_then(|it| it.inspect_err(|error| Progress::new().warn(in_words(error))).ok());
+        let message = lookup.as_ref().and_then(|lookup| lookup.message.clone());
+        let mut payment = match (found, key) {
+            (Err(error), Some(key)) if error.is::<Unknown>() && message.is_some() => {
+                Payment::ask(key, None, signers).await
+            }
+            (Err(error), Some(_)) if error.is::<Unknown>() => {
+                bail!("{}\n{}", in_words(&error), if_message(lookup.as_ref()))
+            }
+            (found, _) => found?,
+        };
+        payment.message =
+            message.filter(|it| payment.events().all(|event| *event.event.as_bytes() == it.id.0));
         payment.find_replacement(&self.which.payment, network, signers).await;
         payment.print(self.output);
         Ok(())
+    }
+
+    fn relayer(&self, in_cluster: Option<&ClusterGroup>) -> Option<Client> {
+        let declared = in_cluster.filter(|it| it.group.spec.relayer.is_some());
+        let pod = declared.map(|it| PortForward::to_companion(&it.cluster, &it.group, Role::Relayer));
+        self.relayer.clone().map(Client::at).or(pod.map(Client::over))
+    }
+}
+
+async fn look_up(mut relayer: Client, id: EventKey) -> Result<Lookup> {
+    let route = Route::untyped(Default::default(), &format!("{MESSAGES}/{id}"));
+    let lookup =
+        timeout(RELAYER_TIMEOUT, relayer.call(route, &())).await.context("the relayer does not respond")?;
+    lookup.context("could not ask the relayer")
+}
+
+/// The advice for 64 hex digits that nobody knows.
+fn if_message(lookup: Option<&Lookup>) -> String {
+    match lookup.and_then(|lookup| lookup.next_block) {
+        Some(block) => format!(
+            "The relayer has no such message either, in the confirmed blocks before {block}. The message may be newer, or \
+             may have left the relayer's list unpaid long ago. Or this is the hash of a transaction, and not a message id"
+        ),
+        None => {
+            "Only a relayer knows a bridge message that no member has accepted: pass --relayer URL".to_owned()
+        }
     }
 }

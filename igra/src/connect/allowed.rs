@@ -46,6 +46,11 @@ impl Allowed {
         self.listed::<u64>(field).into_iter().max().filter(|_| self.secret.is_some())
     }
 
+    /// The last value that a companion's Secret lists.
+    pub fn value<T: FromStr>(&self, field: &str) -> Option<T> {
+        self.listed(field).pop().filter(|_| self.secret.is_some())
+    }
+
     pub fn at_least_as_long(self, field: &str, value: Duration) -> Self {
         self.require(field, [humantime::Duration::from(value)], |value, least| **value >= **least)
     }

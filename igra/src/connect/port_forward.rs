@@ -7,7 +7,7 @@ use igra_api::{
     routes,
 };
 use igra_config::defaults::ADMIN_PORT;
-use igra_crds::SignerGroup;
+use igra_crds::{SignerGroup, role::Role};
 use k8s_openapi::api::core::v1::Pod;
 use kube::{Api, ResourceExt, api::Portforwarder};
 
@@ -28,6 +28,12 @@ impl PortForward {
     pub fn to(cluster: &Cluster, group: &SignerGroup, member: &str) -> Self {
         let pod = format!("{}-{member}-0", group.name_any());
         Self { pods: cluster.api(), pod, port: group.spec.api.port, open: None }
+    }
+
+    /// Connects to a companion's port for metrics and probes.
+    pub fn to_companion(cluster: &Cluster, group: &SignerGroup, role: Role) -> Self {
+        let pod = format!("{}-0", role.object_name(&group.name_any()));
+        Self { pods: cluster.api(), pod, port: ADMIN_PORT, open: None }
     }
 }
 

@@ -79,7 +79,7 @@ impl<K: Kind> JobProblems<K> {
         let troubles = Self {
             causes: K::ALL.iter().take(1).map(|kind| (*kind, STARTING.to_owned())).collect(),
             logged: BTreeMap::new(),
-            probes: serve(listen, registry.clone(), STARTING).await?,
+            probes: serve(listen, registry.clone(), STARTING, Router::new()).await?,
             gauge: register_int_gauge_vec_with_registry!(gauge, &["kind"], registry)?,
         };
         troubles.show();
@@ -138,7 +138,12 @@ impl Course {
 ///
 /// The server shares the command's only thread, and each of the command's waits has a timeout. So a response shows that the
 /// command is alive.
-pub async fn serve(listen: Option<SocketAddr>, registry: Registry, starting: &'static str) -> Result<Probes> {
+pub async fn serve(
+    listen: Option<SocketAddr>,
+    registry: Registry,
+    starting: &'static str,
+    own_routes: Router,
+) -> Result<Probes> {
     let (failure, warning) = (Failure::new(Some(starting.to_owned())), Failure::default());
     let probes = Probes { failure: failure.clone(), warning: warning.clone() };
     let Some(address) = listen else { return Ok(probes) };
@@ -150,7 +155,8 @@ pub async fn serve(listen: Option<SocketAddr>, registry: Registry, starting: &'s
         .route("/health", get(move |state: State<Failure>| health(state, starting, warning.borrow().clone())))
         .route("/health/live", get(async || "ok\n"))
         .route("/health/ready", get(ready))
-        .with_state(failure);
+        .with_state(failure)
+        .merge(own_routes);
     tokio::spawn(axum::serve(listener, routes).into_future());
     Ok(probes)
 }
@@ -193,7 +199,7 @@ mod tests {
     #[tokio::test]
     async fn the_operators_client_reads_the_cause_until_it_is_cleared() {
         let address = igra_ports::free_port().unwrap();
-        let failure = serve(Some(address), Registry::new(), "starting").await.unwrap().failure;
+        let failure = serve(Some(address), Registry::new(), "starting", Router::new()).await.unwrap().failure;
         let mut client = Client::at(format!("http://{address}").parse().unwrap());
 
         assert_eq!(client.call(routes::HEALTH, &()).await.unwrap().checks[0].status, CheckStatus::Warn);

@@ -6,6 +6,7 @@
 //! reorganisation may have gone deeper. A member may be dishonest, so the relayer believes only reports that enough
 //! members share, or that validators have signed: see `members::trust` and `confirm`.
 
+pub mod by_hand;
 mod checkpoints;
 mod compare;
 mod confirm;
@@ -13,6 +14,7 @@ mod deliver;
 mod grace;
 mod leaf_count;
 mod leaves;
+pub mod listing;
 mod members;
 mod monitoring;
 mod origin;
@@ -20,17 +22,18 @@ mod outcome;
 pub mod scan;
 pub mod state;
 mod takeover;
+mod token;
+mod validators;
 
-use std::{collections::BTreeSet, mem, net::SocketAddr, num::NonZeroU32, path::PathBuf, time::Duration};
+use std::{net::SocketAddr, num::NonZeroU32, path::PathBuf, time::Duration};
 
 use anyhow::{Context, Result};
-use futures::future::join_all;
 use igra_config::HexBytes;
 use igra_events::hyperlane;
 use tokio::time::{Instant, sleep};
 
 use self::{
-    checkpoints::{Location, without_password},
+    by_hand::{ByHand, Release},
     compare::{Comparison, RoundReports},
     confirm::ReportCheck,
     deliver::{Deliveries, DeliveryRound},
@@ -39,16 +42,22 @@ use self::{
     origin::Origin,
     scan::{BlockScanner, Depth},
     state::{RelayerState, Route, StateFile},
+    token::Token,
+    validators::ValidatorWatch,
 };
 use crate::{
     connect::UrlFlags,
     jobs::run::Sigterm,
     members::trust::Trust,
-    terminal::{Progress, in_words},
+    terminal::{Progress, in_words, now},
 };
 
 /// How long an unproven report alerts. It may come only once, because compared nonces are not requested again.
 const UNCONFIRMED_FOR: Duration = Duration::from_secs(3_600);
+/// The blocks that are not deep enough are read once in this many polls, which spares the quota of the origin's node.
+const POLLS_PER_PREVIEW: u32 = 5;
+/// The same for the token, and for the validators' newest checkpoints.
+const POLLS_PER_CHECK: u32 = 30;
 
 pub struct RelayerJob {
     pub state: PathBuf,
@@ -62,6 +71,7 @@ pub struct RelayerJob {
     pub poll: Duration,
     pub dismiss: Vec<HexBytes<32>>,
     pub unpaid_from: Option<u64>,
+    pub release: Option<Release>,
     pub metrics: Option<SocketAddr>,
 }
 
@@ -69,7 +79,13 @@ struct Relayer {
     file: StateFile,
     state: RelayerState,
     scanner: BlockScanner,
-    locations: Vec<Location>,
+    validators: ValidatorWatch,
+    by_hand: ByHand,
+    /// `None` unless the route is a warp route whose sender shows its token.
+    token: Option<Token>,
+    next_token_read: Timer,
+    next_preview: Timer,
+    next_probe: Timer,
     deliveries: Deliveries,
     members: MemberClients,
     monitor: RelayerMonitor,
@@ -79,6 +95,12 @@ struct Relayer {
     undelivered: Option<String>,
     /// Why the last comparison of the group's messages with the origin chain blocks deliveries.
     mismatch: Option<String>,
+}
+
+/// Work that is repeated less often than the rounds.
+struct Timer {
+    every: Duration,
+    done: Option<Instant>,
 }
 
 impl RelayerJob {
@@ -92,19 +114,25 @@ impl RelayerJob {
         let url =
             std::env::var("ORIGIN_RPC").context("set ORIGIN_RPC to the URL of a node of the origin chain")?;
         let origin = Origin::new(&url, self.calls_per_second)?;
-        let locations = self.checkpoints.iter().map(|place| Location::open(place)).collect::<Result<_>>()?;
+        let validators = ValidatorWatch::new(&self.checkpoints)?;
         let token = self.urls.access().map(|access| access.token()).transpose()?;
         let (file, mut state) = StateFile::open(&self.state, self.route, self.from_block)?;
         if let Some(nonce) = self.unpaid_from {
             state.takeover.get_or_insert(state::Takeover::new(0)).confirmed = Some(nonce);
         }
+        let timer = |polls| Timer { every: self.poll.saturating_mul(polls), done: None };
         Ok(Relayer {
+            monitor: RelayerMonitor::start(self.metrics, listing::routes(file.subscribe())).await?,
             file,
             state,
             scanner: BlockScanner::new(origin, self.from_block, self.depth, self.max_blocks.get().into()),
-            locations,
+            validators,
+            by_hand: ByHand::new(self.release, self.dismiss.clone()),
+            token: None,
+            next_token_read: timer(POLLS_PER_CHECK),
+            next_preview: timer(POLLS_PER_PREVIEW),
+            next_probe: timer(POLLS_PER_CHECK),
             deliveries: Deliveries::new(self.dismiss.clone()),
-            monitor: RelayerMonitor::start(self.metrics).await?,
             members: MemberClients::new(self.urls.clone(), token),
             unconfirmed: None,
             undelivered: None,
@@ -121,6 +149,7 @@ impl Relayer {
             let has_more = self.round().await;
             self.file.save(&self.state)?;
             self.monitor.show(&self.state, &self.scanner);
+            self.monitor.show_funds(&self.state, self.token.and_then(|it| it.supply()), self.members.backing);
             if !has_more {
                 sleep(poll).await;
             }
@@ -151,7 +180,13 @@ impl Relayer {
         self.unconfirmed.take_if(|(reported, _)| reported.elapsed() > UNCONFIRMED_FOR);
         self.monitor.note(RelayerProblem::Unconfirmed, self.unconfirmed.clone().map(|(_, reports)| reports));
         let Ok((has_more_blocks, round_reports, trust)) = read else { return false };
-        let has_more_messages = self.deliver(&round_reports, trust).await;
+        let disagreement = self.disagreement();
+        self.monitor.note(RelayerProblem::Decimals, disagreement.clone());
+        let has_more_messages = disagreement.is_none() && self.deliver(&round_reports, trust).await;
+        self.monitor.note(RelayerProblem::ByHand, self.by_hand.problem(&self.state));
+        if !has_more_blocks {
+            self.observe().await;
+        }
         self.monitor.note(RelayerProblem::Member, self.members.failures());
         has_more_blocks || has_more_messages
     }
@@ -171,7 +206,7 @@ impl Relayer {
         while has_more && Instant::now() < until {
             has_more = self.scanner.next(&mut self.state).await.map_err(of_origin)?;
         }
-        let held = takeover::check(&mut self.state, |block| self.scanner.time_of(block)).await;
+        let held = takeover::check(&mut self.state, |block| self.scanner.origin.time_of(block)).await;
         self.monitor.note(RelayerProblem::Takeover, held.map_err(of_origin)?);
         let has_read_all = self.scanner.behind(&self.state) == 0;
         let round_reports =
@@ -182,7 +217,50 @@ impl Relayer {
         let shallow = self.scanner.look_ahead(&self.state).await.map_err(of_origin)?;
         self.state.unfound.retain(|message| !shallow.contains(message));
         self.state.has_searched = has_read_all && round_reports.is_complete(&self.state);
+        self.read_token().await.map_err(of_origin)?;
+        if let Some(&format) = self.members.body_formats.first() {
+            by_hand::begin(format, now(), &mut self.state);
+            // Wrong amounts must neither be shown nor counted.
+            if self.disagreement().is_none() {
+                self.state.body_format = Some(format);
+            }
+        }
+        let origin = &mut self.scanner.origin;
+        let marked = self.by_hand.mark_old(&mut self.state, async |block| origin.time_of(block).await).await;
+        marked.map_err(of_origin)?;
         Ok((has_more, round_reports, trust))
+    }
+
+    async fn read_token(&mut self) -> Result<()> {
+        if self.next_token_read.is_due() && self.members.decimals().next().is_some() {
+            self.token = Token::read(&mut self.scanner.origin, self.state.route.sender, self.token).await?;
+            if self.next_token_read.done.replace(Instant::now()).is_none() && self.token.is_none() {
+                Progress::new()
+                    .warn("the sender shows no token, so the relayer cannot check the policy's decimals");
+            }
+        }
+        Ok(())
+    }
+
+    /// Why the members could pay wrong amounts.
+    fn disagreement(&self) -> Option<String> {
+        self.members
+            .decimals()
+            .find_map(|decimals| self.token?.check(decimals).err())
+            .map(|error| error.to_string())
+    }
+
+    /// Collects what only people and alerts need.
+    async fn observe(&mut self) {
+        if self.next_preview.take() {
+            // The next scan reports a problem with the node, and `igra why` promises no preview.
+            let _ = self.scanner.preview(&mut self.state).await;
+        }
+        if let Some((leaf, _)) = self.state.last_leaf
+            && self.next_probe.take()
+        {
+            self.validators.probe(leaf, &self.monitor).await;
+        }
     }
 
     /// Requests each member's list of accepted messages, and checks the entries that the relayer has not found.
@@ -213,11 +291,18 @@ impl Relayer {
             Comparison::Behind(unfound) => Some(unfound),
             Comparison::Unfinished => return round_reports.undecided.is_none(),
         };
-        let usable = check_reorg_flags(&self.locations, &mut self.state, &mut self.monitor).await;
+        let usable = self.validators.check_flags(&mut self.state, &mut self.monitor).await;
         if !self.state.flagged.is_empty() {
             return false;
         }
-        let round = DeliveryRound { members: &mut self.members, trust, unfound, locations: &usable };
+        let round = DeliveryRound {
+            members: &mut self.members,
+            trust,
+            unfound,
+            locations: &usable,
+            by_hand: &self.by_hand,
+            has_checked_decimals: self.token.is_some(),
+        };
         let delivered = self.deliveries.deliver_due(round, &mut self.state, &self.monitor).await;
         // A round without a delivery attempt does not show that the members work again.
         if !matches!(delivered, Ok(0)) {
@@ -227,51 +312,17 @@ impl Relayer {
     }
 }
 
-/// Records which checkpoint locations have a validator's reorganisation flag, and returns the locations that respond.
-async fn check_reorg_flags<'a>(
-    locations: &'a [Location],
-    state: &mut RelayerState,
-    monitor: &mut RelayerMonitor,
-) -> Vec<&'a Location> {
-    let leaf = state.last_leaf.map(|(index, _)| index);
-    let before =
-        BTreeSet::from_iter(mem::take(&mut state.flagged).iter().map(|place| without_password(place)));
-    let looks = locations.iter().map(|location| {
-        let had_flag = before.contains(&location.to_string());
-        async move {
-            match location.has_flag(leaf).await {
-                // The flag may only have looked missing, if access was denied and came back during the check.
-                Ok(false) if had_flag => location.has_flag(leaf).await,
-                flag => flag,
-            }
-        }
-    });
-    let flags = join_all(looks).await;
-    let (mut usable, mut failed) = (Vec::new(), None);
-    for (location, flag) in locations.iter().zip(flags) {
-        let place = location.to_string();
-        // A location that does not respond keeps its earlier flag.
-        let has_flag = flag.as_ref().map_or(before.contains(&place), |flag| *flag);
-        state.flagged.extend(has_flag.then_some(place));
-        match flag {
-            Ok(_) => usable.push(location),
-            Err(error) => failed = Some(in_words(&error)),
-        }
+impl Timer {
+    fn is_due(&self) -> bool {
+        self.done.is_none_or(|done| done.elapsed() >= self.every)
     }
-    let (full, empty): (Vec<_>, Vec<_>) = locations.iter().partition(|place| place.has_checkpoints());
-    let empty = empty.first().filter(|_| !full.is_empty()).map(|place| {
-        format!(
-            "no checkpoint was found at {place}, so a report of a reorganisation there could be missed too: \
-             check the location"
-        )
-    });
-    let flagged = state.flagged.first();
-    monitor.note(
-        RelayerProblem::Flag,
-        flagged.map(|place| {
-            format!("{place} has reorg_flag.json or gcsReorgFlagKey: its validator saw a reorganisation")
-        }),
-    );
-    monitor.note(RelayerProblem::Validator, failed.or(empty));
-    usable
+
+    /// Whether the work is due. If so, it counts as done.
+    fn take(&mut self) -> bool {
+        let is_due = self.is_due();
+        if is_due {
+            self.done = Some(Instant::now());
+        }
+        is_due
+    }
 }

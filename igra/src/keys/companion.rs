@@ -28,7 +28,7 @@ const ORIGIN_RPC: &str = "ORIGIN_RPC";
 const PROXY: &str = "AWS_PROXY_URL";
 const REFILL_KEY: &str = "refill.key";
 /// These entries of `ALLOW` have an effect even if the SignerGroup has no such field.
-const LASTING: [&str; 2] = ["unpaidFrom=", "depth="];
+const LASTING: [&str; 3] = ["unpaidFrom=", "release=", "depth="];
 
 /// Keys for a companion's Secret, from the user's files.
 #[derive(Default)]

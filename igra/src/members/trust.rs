@@ -7,7 +7,8 @@ use igra_api::{
     rpc::{TakenMessages, Validators},
 };
 use igra_config::HexBytes;
-use igra_group::{Group, Network, Quorum, Threshold};
+use igra_events::hyperlane::BodyFormat;
+use igra_group::{Group, Network, Quorum, Sompi, Threshold};
 
 use super::replies::{Reply, count};
 
@@ -71,6 +72,26 @@ impl Trust {
         self.needed.saturating_add(self.liars).max(self.witnesses()).min(self.members)
     }
 
+    /// Each way of reading a route's messages that enough members report.
+    pub fn body_formats(self, lists: &[Reply<TakenMessages>]) -> Vec<BodyFormat> {
+        let mut formats = Vec::new();
+        for format in lists.iter().filter_map(|list| list.value.body_format) {
+            if count(lists, |it| it.body_format == Some(format)) >= self.witnesses()
+                && !formats.contains(&format)
+            {
+                formats.push(format);
+            }
+        }
+        formats
+    }
+
+    /// The largest amount of funds that enough members report at least.
+    pub fn backing(self, lists: &[Reply<TakenMessages>]) -> Option<Sompi> {
+        let of = |list: &TakenMessages| list.backing_sompi.map(|amount| amount.0);
+        let is_witnessed = |amount: &Sompi| count(lists, |it| of(it) >= Some(*amount)) >= self.witnesses();
+        lists.iter().filter_map(|list| of(&list.value)).filter(is_witnessed).max()
+    }
+
     /// The validators of each set that enough members name. A refusal names the empty set. None if no set has enough members.
     pub fn validators(
         self,
@@ -114,6 +135,8 @@ fn witnesses(liars: usize, members: usize) -> usize {
 
 #[cfg(test)]
 mod tests {
+    use igra_config::Decoder;
+
     use super::*;
     use crate::members::replies::from_each;
 
@@ -160,6 +183,28 @@ mod tests {
         assert_eq!(trust.validators(&naming(&[9, 1, 1])), Some(BTreeSet::from([key(1)])));
         assert_eq!(trust.validators(&naming(&[1, 1, 2, 2])), Some(BTreeSet::from([key(1), key(2)])));
         assert_eq!(trust.validators(&naming(&[9, 1])), None);
+    }
+
+    #[test]
+    fn one_member_changes_neither_the_decimals_nor_the_backing() {
+        let format = |decimals| BodyFormat {
+            decoder: Decoder::Warp,
+            decimals: Some(decimals),
+            network: Network::Simnet,
+        };
+        for (lie, backing) in [((8, 0), 500), ((24, u64::MAX), 510)] {
+            let mut lists = reporting(&[(2, 1); 3]);
+            for (list, (decimals, sompi)) in lists.iter_mut().zip([lie, (18, 500), (18, 510)]) {
+                list.value.body_format = Some(format(decimals));
+                list.value.backing_sompi = Some(igra_api::Amount(Sompi(sompi)));
+            }
+            let trust = Trust::new(4, 2, 1);
+
+            assert_eq!(
+                (trust.body_formats(&lists), trust.backing(&lists)),
+                (vec![format(18)], Some(Sompi(backing)))
+            );
+        }
     }
 
     #[test]

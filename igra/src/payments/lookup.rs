@@ -15,7 +15,7 @@ use serde_json::Value;
 
 use crate::{
     connect::{Signer, ask_each},
-    payments::{replacements::ReplacementSearch, views::views_of},
+    payments::{bridge_message::MessageReport, replacements::ReplacementSearch, views::views_of},
     terminal::{Progress, in_words},
 };
 
@@ -39,7 +39,7 @@ pub struct Which {
 /// The error when no member that answers knows the payment.
 #[derive(Debug, thiserror::Error)]
 #[error("{0}")]
-struct Unknown(String);
+pub struct Unknown(String);
 
 pub struct Payment {
     key: EventKey,
@@ -48,6 +48,8 @@ pub struct Payment {
     answers: Vec<(String, Result<Option<EventAnswer>>)>,
     /// Only for a void request whose source and id are known.
     replacement: Option<ReplacementSearch>,
+    /// What a relayer knows, if this is a bridge message.
+    pub message: Option<MessageReport>,
 }
 
 impl Which {
@@ -98,7 +100,7 @@ impl Which {
     }
 
     /// A bridge shows the id of a message with 0x.
-    fn as_key(&self) -> Option<EventKey> {
+    pub fn as_key(&self) -> Option<EventKey> {
         self.payment.to_lowercase().trim_start_matches("0x").parse().ok().filter(|_| !self.is_id)
     }
 
@@ -204,7 +206,7 @@ impl Payment {
     pub async fn ask(key: EventKey, source: Option<String>, signers: &mut [Signer]) -> Self {
         let views = views_of(signers, key).await;
         let answers = signers.iter().map(|signer| signer.member.clone()).zip(views).collect();
-        Self { key, source, answers, replacement: None }
+        Self { key, source, answers, replacement: None, message: None }
     }
 
     /// A stop of an unknown payment covers both meanings, so the one that has a request comes first.
@@ -280,7 +282,8 @@ mod tests {
             let event = serde_json::from_value(json!({"event": key, "state": state})).unwrap();
             let answers = vec![("alpha".to_owned(), Ok(Some(event)))];
 
-            let effect = Payment { key, source: None, answers, replacement: None }.effect_of_stops();
+            let effect =
+                Payment { key, source: None, answers, replacement: None, message: None }.effect_of_stops();
 
             assert_eq!(effect.contains("too late"), is_late, "{state}");
         }

@@ -1,21 +1,25 @@
 //! The methods of `POST /rpc`, which speaks JSON-RPC 2.0. `docs/reference/sources.md` describes them.
 
-use std::marker::PhantomData;
+use std::{marker::PhantomData, ops::Not};
 
 use derive_new::new;
 use igra_config::HexBytes;
 use igra_events::{
     Bytes, RequestJson,
-    hyperlane::{Delivery, Numbered, Route},
+    hyperlane::{BodyFormat, Delivery, Numbered, Route},
 };
 use igra_tx::{EventKey, TransactionId};
 use serde::{Deserialize, Serialize};
 
-use crate::events::{EventAnswer, Receipt};
+use crate::{
+    Amount,
+    events::{EventAnswer, Receipt},
+};
 
 pub const SUBMIT: Method<RequestJson, Receipt> = Method::named("signing_event.submit");
 pub const STATUS: Method<ByEvent, EventAnswer> = Method::named("events.status");
 pub const DELIVER: Method<Delivery, Receipt> = Method::named("hyperlane.mailbox_process");
+pub const DELIVER_ROUNDED: Method<RoundedDelivery, Receipt> = Method::named(DELIVER.name);
 pub const VALIDATORS: Method<ByMessage, Validators> = Method::named("hyperlane.validators_and_threshold");
 pub const DELIVERED: Method<ByMessageId, Delivered> = Method::named("hyperlane.delivered");
 pub const TAKEN: Method<ByRoute, TakenMessages> = Method::named("hyperlane.taken");
@@ -56,6 +60,19 @@ pub struct ByRoute {
     pub from_nonce: u32,
 }
 
+/// A [`Delivery`] whose amount may have a fraction of a sompi.
+#[derive(Clone, Debug, Serialize, Deserialize, new)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+#[non_exhaustive]
+pub struct RoundedDelivery {
+    pub message: Bytes,
+    pub metadata: Bytes,
+    /// Without it, such a message is rejected. A relayer of 0.4 lists the message as unpayable, so a person may pay it,
+    /// and yet that relayer keeps delivering it.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub round_down: bool,
+}
+
 /// The validators whose signatures prove a Hyperlane message.
 #[derive(Clone, Debug, Serialize, Deserialize, new)]
 #[serde(rename_all = "camelCase")]
@@ -75,6 +92,10 @@ pub struct Delivered {
     pub is_final: bool,
     pub cancelled: bool,
     pub transaction: Option<TransactionId>,
+    /// Whether the void of a cancelled message is final.
+    #[new(default)]
+    #[serde(default, rename = "void", skip_serializing_if = "Not::not")]
+    pub is_void: bool,
 }
 
 /// A page of the Hyperlane messages that a member has accepted.
@@ -91,6 +112,12 @@ pub struct TakenMessages {
     pub members_needed: usize,
     /// How many dishonest members the group tolerates.
     pub liars_tolerated: u8,
+    /// How this member reads the route's messages. A member of 0.4 does not say.
+    #[new(default)]
+    pub body_format: Option<BodyFormat>,
+    /// The funds of the group and of its reserve, if this member knows them.
+    #[new(default)]
+    pub backing_sompi: Option<Amount>,
 }
 
 impl<Params, Out> Method<Params, Out> {

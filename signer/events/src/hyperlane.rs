@@ -65,6 +65,17 @@ pub struct Route {
     pub destination: u32,
 }
 
+/// How a group reads the bodies of one source's messages.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BodyFormat {
+    /// As in the policy's source.
+    pub decoder: Decoder,
+    /// As in the policy's source.
+    pub decimals: Option<u8>,
+    /// The network of the addresses that the group pays.
+    pub network: Network,
+}
+
 /// A message's nonce and id, which identify it on its origin chain.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Numbered {
@@ -152,16 +163,22 @@ impl<'a> Message<'a> {
             );
             return Err(VerifyError::at(VerifyCode::TooFewSignatures, "metadata", message));
         }
-        Ok(self.transfer(source, network)?.payment(event_key(self.id)))
+        BodyFormat::of(source, network).read(self)?.payment(event_key(self.id))
+    }
+}
+
+impl BodyFormat {
+    pub fn of(source: &HyperlaneSource, network: Network) -> Self {
+        Self { decoder: source.decoder, decimals: source.decimals, network }
     }
 
-    fn transfer(&self, source: &HyperlaneSource, network: Network) -> Result<Transfer, VerifyError> {
-        match source.decoder {
-            Decoder::Warp => {
-                transfer::warp(self.body, source.decimals.expect("a checked warp source has decimals"))
-            }
-            Decoder::IgraV1 => transfer::igra_v1(self.body, &self.recipient.0, network),
-            Decoder::IgraExit => transfer::igra_exit(self.body, network),
+    /// Finds the recipient and the amount, without verifying the message.
+    pub fn read(self, message: &Message<'_>) -> Result<Transfer, VerifyError> {
+        match (self.decoder, self.decimals) {
+            (Decoder::Warp, Some(decimals)) => transfer::warp(message.body, decimals),
+            (Decoder::Warp, None) => Err(transfer::undecodable("the decoder warp needs decimals")),
+            (Decoder::IgraV1, _) => transfer::igra_v1(message.body, &message.recipient.0, self.network),
+            (Decoder::IgraExit, _) => transfer::igra_exit(message.body, self.network),
         }
     }
 }

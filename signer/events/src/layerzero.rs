@@ -139,7 +139,7 @@ impl<'a> Packet<'a> {
             )));
         }
         let event = event_key(network, &self.guid.0);
-        Ok(transfer::oft(self.message, source.decimals)?.payment(event))
+        transfer::oft(self.message, source.decimals)?.payment(event)
     }
 
     fn is_attested_by(

@@ -10,8 +10,9 @@ use igra_tx::Payment;
 use crate::{
     ProvenEvent, RequestJson, SignedRequest, Submission, VerifierError, VerifyCode, VerifyError,
     approvals::RequestSource,
-    hyperlane::{self, Message},
+    hyperlane::{self, BodyFormat, Message},
     layerzero::{self, Packet},
+    transfer::ScriptAddresses,
 };
 
 /// Verifies payment requests and bridge messages under one policy. A changed policy needs a new verifier.
@@ -24,6 +25,7 @@ pub struct Verifier {
     layerzero: Vec<(String, LayerZeroSource)>,
     approvers: Vec<Approver>,
     has_reserve: bool,
+    script_addresses: ScriptAddresses,
     policy: PolicyFile,
 }
 
@@ -54,6 +56,7 @@ impl Verifier {
             layerzero,
             approvers: policy.approvers.clone(),
             has_reserve: policy.restrictions.reserve.is_some(),
+            script_addresses: ScriptAddresses::new(group, policy),
             policy: policy.clone(),
         })
     }
@@ -143,12 +146,14 @@ impl Verifier {
         message.source(&self.hyperlane).map(|(_, source)| source)
     }
 
-    /// Fails if no Hyperlane source accepts messages of this route.
-    pub fn check_route(&self, route: hyperlane::Route) -> Result<(), VerifyError> {
+    /// How the messages of this route are read. Fails if no Hyperlane source accepts them.
+    pub fn body_format(&self, route: hyperlane::Route) -> Result<BodyFormat, VerifyError> {
         let hyperlane::Route { origin, sender, destination } = route;
-        let mut sources = self.hyperlane.iter().map(|(_, it)| (it.origin, it.sender, it.destination));
-        if sources.any(|source| source == (origin, sender, destination)) {
-            return Ok(());
+        let mut sources = self.hyperlane.iter().map(|(_, source)| source);
+        if let Some(source) =
+            sources.find(|it| (it.origin, it.sender, it.destination) == (origin, sender, destination))
+        {
+            return Ok(BodyFormat::of(source, self.network));
         }
         let message =
             format!("the policy has no source for messages from {sender} on {origin} to {destination}");
@@ -162,7 +167,7 @@ impl Verifier {
             Submission::Hyperlane(delivery) => self.message(&delivery)?,
             Submission::LayerZero(delivery) => self.packet(&delivery)?,
         };
-        let source = SourceName(source);
+        let (source, payment) = (SourceName(source), self.script_addresses.check(payment)?);
         let evidence = Evidence { source: source.clone(), bytes };
         Ok(ProvenEvent(VerifiedEvent { payment, source, deadline, memo, evidence }))
     }

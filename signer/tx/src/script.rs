@@ -72,6 +72,18 @@ impl Script {
             .map(|address| address.to_string())
     }
 
+    /// The Schnorr key that this script pays, if it is of that kind.
+    pub fn key(&self) -> Option<[u8; 32]> {
+        let is_key = ScriptClass::from_script(&script_public_key(self)) == ScriptClass::PubKey;
+        self.bytes.get(1..)?.first_chunk().copied().filter(|_| is_key)
+    }
+
+    /// The hash of the redeem script, if this is the script of a script address.
+    pub fn hash(&self) -> Option<[u8; 32]> {
+        let is_hash = ScriptClass::from_script(&script_public_key(self)) == ScriptClass::ScriptHash;
+        self.bytes.get(2..)?.first_chunk().copied().filter(|_| is_hash)
+    }
+
     /// Whether nodes relay outputs with this script: a Schnorr key, an ECDSA key or a script hash.
     pub fn is_standard(&self) -> bool {
         !matches!(ScriptClass::from_script(&script_public_key(self)), ScriptClass::NonStandard)

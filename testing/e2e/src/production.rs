@@ -51,6 +51,8 @@ pub async fn runs_its_companions(stage: &Stage) -> Result<String> {
     add_relayer_and_forwarder(shell, fleet, &origin).await?;
     a_corrected_secret_reaches_its_companion(shell, fleet).await?;
     progress.say(stage.with_more_blocks(money_flows(shell, payee)).await?);
+    let why = shell.run(&format!("igra why {} --group {GROUP}", origin.mistyped)).await?;
+    ensure!(why.contains("cannot be paid") && why.contains("20 KAS to no valid address"), "{why}");
 
     let usual = &stage.environment;
     let (signer_image, next_signer_image) = (usual.next_signer_image.clone(), usual.signer_image.clone());

@@ -60,14 +60,12 @@ pub fn transfer(bytes: &[u8]) {
     let Some(([decimals, recipient @ ..], body)) = bytes.split_first_chunk::<33>() else { return };
     let network = Network::Simnet;
     let to_keys = [transfer::warp(body, *decimals), transfer::oft(body, *decimals)];
-    for transfer in to_keys.into_iter().flatten() {
-        assert!(transfer.recipient.is_standard() && body.starts_with(&transfer.recipient.bytes[1..33]));
+    for recipient in to_keys.into_iter().flatten().flat_map(|transfer| transfer.recipient) {
+        assert!(recipient.key().is_some_and(|key| body.starts_with(&key)));
     }
     let to_addresses = [transfer::igra_v1(body, recipient, network), transfer::igra_exit(body, network)];
-    for transfer in to_addresses.into_iter().flatten() {
-        assert!(
-            transfer.recipient.to_address(network).is_some_and(|address| body.ends_with(address.as_bytes()))
-        );
+    for recipient in to_addresses.into_iter().flatten().flat_map(|transfer| transfer.recipient) {
+        assert!(recipient.to_address(network).is_some_and(|address| body.ends_with(address.as_bytes())));
     }
 }
 

@@ -13,11 +13,12 @@ use crate::{
 };
 
 /// Packages for compiling the workspace: protobuf for the Kaspa node's interface, clang for RocksDB. Tests run the
-/// examples of the reference with curl, and make certificates with openssl.
-const BUILD: [&str; 8] = [
+/// examples of the docs with curl and jq, and make certificates with openssl.
+const BUILD: [&str; 9] = [
     "ca-certificates",
     "clang",
     "curl",
+    "jq",
     "libclang-dev",
     "libprotobuf-dev",
     "make",
@@ -50,6 +51,7 @@ const PROGRAMS: &[(&str, &[&str])] = &[
     ("golang-go", &["go"]),
     ("iproute2", &["ip"]),
     ("iptables", &["iptables"]),
+    ("jq", &["jq"]),
     // Every clang brings the library with it.
     ("libclang-dev", &["clang"]),
     ("make", &["make"]),

@@ -491,15 +491,13 @@ spec:
                     deadline:
                       description: |-
                         How long after first seeing a request a member may still approve it for the first time, for example `90m`. If
-                        the request has its own deadline, the earlier one applies. At most `720h` (30 days). Defaults to `24h` for an
-                        `api` source, and to `720h` for a bridge.
+                        the request has its own deadline, the earlier one applies. For an `api` source it is at most `720h` (30 days),
+                        and defaults to `24h`. For a bridge it is at most `87600h`, and defaults to `720h`.
                       maxLength: 24
                       type: string
                       x-kubernetes-validations:
                       - message: deadline must be a duration, for example 30s, 90m, 24h or 1h30m
                         rule: self.matches('^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$') && self != '' && duration(self) >= duration('1s')
-                      - message: deadline must be at most 720h (30 days)
-                        rule: '!self.matches(''^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$'') || self == '''' || duration(self) <= duration(''720h'')'
                     hyperlane:
                       description: Makes this a bridge source that pays Hyperlane messages from one contract. Quote all hex values in YAML.
                       properties:
@@ -791,6 +789,10 @@ spec:
                   x-kubernetes-validations:
                   - message: a source needs exactly one of api, hyperlane and layerzero
                     rule: '[has(self.api), has(self.hyperlane), has(self.layerzero)].exists_one(set, set)'
+                  - fieldPath: .deadline
+                    message: deadline must be at most 720h (30 days), or 87600h for a bridge
+                    reason: FieldValueInvalid
+                    rule: '!has(self.deadline) || !self.deadline.matches(''^([0-9]{1,6}h)?([0-9]{1,6}m)?([0-9]{1,6}s)?$'') || self.deadline == '''' || duration(self.deadline) <= duration(has(self.api) ? ''720h'' : ''87600h'')'
                 maxItems: 16
                 type: array
                 x-kubernetes-list-map-keys:

@@ -11,6 +11,7 @@ use igra_crds::{SignerGroup, role::Role};
 
 use crate::{
     cluster::Cluster,
+    jobs::relay::by_hand::Release,
     keys::companion::{CompanionSecret, Given},
     terminal::Progress,
 };
@@ -32,6 +33,9 @@ pub struct Companion {
     /// Confirm that the relayer may deliver old bridge messages, from this nonce on
     #[arg(long, value_name = "NONCE")]
     unpaid_from: Option<u64>,
+    /// Let the relayer deliver the messages that it holds because somebody may have paid them by hand. It prints the code
+    #[arg(long, value_name = "CODE")]
+    release: Option<Release>,
     /// Allow the companion's settings in the SignerGroup without asking
     #[arg(long)]
     yes: bool,
@@ -41,12 +45,18 @@ impl Companion {
     pub async fn run(self, cluster: &Cluster, group: &SignerGroup) -> Result<()> {
         let role = self.kind;
         ensure!(self.refill_key.is_none() || role == Role::Reserve, "only the refill job has a refill key");
-        ensure!(self.unpaid_from.is_none() || role == Role::Relayer, "--unpaid-from is only for the relayer");
+        let unpaid_from = self.unpaid_from.map(|nonce| format!("unpaidFrom={nonce}"));
+        let confirmations =
+            Vec::from_iter(unpaid_from.into_iter().chain(self.release.map(|code| format!("release={code}"))));
+        ensure!(
+            confirmations.is_empty() || role == Role::Relayer,
+            "--unpaid-from and --release are only for the relayer"
+        );
         let given = Given::variables(role, self.env_file.as_deref())?
             .with_file("refill.key", self.refill_key.as_deref())?
             .with_file("refill.password", self.refill_password.as_deref())?;
         let mut secret = CompanionSecret::read(cluster, group, role, given).await?;
-        secret.allow(self.unpaid_from.map(|nonce| format!("unpaidFrom={nonce}")).as_slice(), self.yes)?;
+        secret.allow(&confirmations, self.yes)?;
         secret.write(&Progress::new()).await
     }
 }

@@ -45,7 +45,8 @@ async fn repeat(interval: Duration, listen: Option<SocketAddr>, job: &BackupJob)
         "When this process last saved a backup, or 0.",
         registry
     )?;
-    let failure = health::serve(listen, registry, "the first backup is running").await?.failure;
+    let failure =
+        health::serve(listen, registry, "the first backup is running", axum::Router::new()).await?.failure;
     let mut pause = Duration::ZERO;
     let mut allowance = Allowance { full_at: Instant::now() };
     loop {

@@ -11,20 +11,21 @@ use anyhow::{Result, ensure};
 use futures::future::join_all;
 use igra_api::{
     Refusal,
-    rpc::{self, ByMessage, ByMessageId, Validators},
+    rpc::{self, ByMessage, ByMessageId, RoundedDelivery, Validators},
 };
 use igra_config::HexBytes;
 use igra_events::{
     Bytes,
-    hyperlane::{Delivery, Leaf, Message, Numbered, SignedCheckpoint},
+    hyperlane::{Leaf, Message, Numbered, SignedCheckpoint},
 };
 
 use super::{
+    by_hand::ByHand,
     checkpoints::Location,
     members::{Ask, MemberClients},
     monitoring::RelayerMonitor,
-    outcome::DeliveryOutcome,
-    state::{PendingMessage, RelayerState, Waits},
+    outcome::{DeliveryOutcome, update_remarks, without_payment},
+    state::{End, PendingMessage, RelayerState, Waits},
     takeover,
 };
 use crate::{
@@ -53,6 +54,9 @@ pub struct DeliveryRound<'a> {
     /// A message of the group that the relayer has not found. While it is set, the relayer only queries payment states.
     pub unfound: Option<Numbered>,
     pub locations: &'a [&'a Location],
+    pub by_hand: &'a ByHand,
+    /// Whether the token has confirmed the policy's `decimals`. With too many, a real amount would look like zero.
+    pub has_checked_decimals: bool,
 }
 
 /// The retry state of one message. It is not saved.
@@ -105,21 +109,27 @@ impl Deliveries {
         let now = Instant::now();
         let is_released = |it: &PendingMessage| match it.waits {
             Some(Waits::Origin) => round.unfound.is_none(),
-            Some(Waits::Confirmation) => it.nonce().is_some_and(|nonce| !takeover::holds(state, nonce)),
+            Some(Waits::Confirmation) => round.hold(it, state).is_none(),
             _ => false,
         };
-        let next_try = |id, it| self.tries.get(id).filter(|_| !is_released(it)).map(|tries| tries.next);
-        let mut due = Vec::from_iter(state.messages.iter().map(|(id, it)| (next_try(id, it), it.leaf, *id)));
-        due.retain(|(next, _, _)| *next <= Some(now));
+        let next_try = |id, it: &PendingMessage| {
+            self.tries.get(&id).filter(|_| !is_released(it)).map(|tries| tries.next)
+        };
+        // Anybody can send unpayable messages, so they come last.
+        let rank = |(id, it): (&MessageId, &PendingMessage)| {
+            (it.waits == Some(Waits::Unpayable), next_try(*id, it), it.leaf, *id)
+        };
+        let mut due = Vec::from_iter(state.messages.iter().map(rank));
+        due.retain(|(_, next, _, _)| *next <= Some(now));
         due.sort_unstable();
         due.truncate(ATTEMPTS_PER_ROUND);
-        for (_, _, id) in &due {
+        for (.., id) in &due {
             let new = RetryState { first: now, next: now, signed: Vec::new(), has_warned: false };
             let tries = self.tries.entry(*id).or_insert(new);
             tries.next =
                 now + ((now - tries.first) / 4).clamp(RETRY_INTERVAL_BOUNDS.0, RETRY_INTERVAL_BOUNDS.1);
         }
-        due.into_iter().map(|(_, _, id)| id).collect()
+        due.into_iter().map(|(.., id)| id).collect()
     }
 
     async fn try_once(
@@ -153,8 +163,9 @@ impl Deliveries {
             };
             let outcome =
                 DeliveryOutcome::without_delivery(known.of(&id), sources.of(&id), message.nonce, round.trust)
+                    .or_else(|| without_payment(state.transfer(pending)?, round.has_checked_decimals))
                     .or_else(|| round.unfound.map(|unfound| behind(unfound, pending)))
-                    .or_else(|| takeover::holds(state, message.nonce).then(|| held(message.nonce)));
+                    .or_else(|| round.hold(pending, state));
             match outcome {
                 Some(outcome) => outcomes.push((id, outcome)),
                 None => {
@@ -169,10 +180,11 @@ impl Deliveries {
         let deliveries = |place: usize| {
             Vec::from_iter(proofs.iter().filter_map(|it| {
                 let metadata = it.by_member.get(&place)?.clone();
-                Some((it.id, Delivery { message: bytes(&it.id), metadata }))
+                let is_rounded = state.transfer(&state.messages[&it.id]).is_some_and(|it| it.is_rounded);
+                Some((it.id, RoundedDelivery::new(bytes(&it.id), metadata, is_rounded)))
             }))
         };
-        let receipts = round.members.ask(&rpc::DELIVER, deliveries).await;
+        let receipts = round.members.ask(&rpc::DELIVER_ROUNDED, deliveries).await;
         for Proofs { id, signed, mut member_outcomes, .. } in proofs {
             member_outcomes.extend(receipts.of(&id).iter().map(|reply| {
                 reply.with(match &reply.value {
@@ -185,6 +197,10 @@ impl Deliveries {
                 self.tries_of(id).signed = signed;
             }
             outcomes.extend(outcome.map(|outcome| (id, outcome)));
+        }
+        for id in due {
+            let pending = state.messages.get_mut(id).expect("only messages of the state are tried");
+            update_remarks(&mut pending.remarks, known.of(id), receipts.of(id), round.trust);
         }
         state.validators.extend(due.iter().filter_map(|id| round.trust.validators(sources.of(id))).flatten());
         outcomes.into_iter().map(|(id, it)| (id, it.unless_cancelled(known.of(&id), round.trust))).collect()
@@ -199,7 +215,7 @@ impl Deliveries {
     ) {
         let (waits, why) = match (outcome, self.dismissed.contains(&id)) {
             (DeliveryOutcome::Finished(result), _) => return self.end(id, result, state, monitor),
-            (DeliveryOutcome::Hopeless(_), true) => return self.end(id, "dismissed", state, monitor),
+            (DeliveryOutcome::Hopeless(_), true) => return self.end(id, End::Dismissed, state, monitor),
             (DeliveryOutcome::Hopeless(why), false) => (Waits::Unpayable, why),
             (DeliveryOutcome::Waits(waits, why), true) => {
                 let cure = format!(
@@ -214,6 +230,11 @@ impl Deliveries {
             (DeliveryOutcome::Waits(waits, why), false) => (waits, why),
         };
         let pending = state.messages.get_mut(&id).expect("only messages of the state are tried");
+        // Validators delete old checkpoints. That must not turn a rejected message into a late one, which alerts.
+        if (pending.waits, waits) == (Some(Waits::Unpayable), Waits::Validators) {
+            pending.why = format!("the group has rejected it, and now {why}");
+            return;
+        }
         if waits == Waits::Unpayable
             && pending.waits != Some(waits)
             && !mem::replace(&mut self.tries_of(id).has_warned, true)
@@ -223,15 +244,27 @@ impl Deliveries {
         (pending.waits, pending.why) = (Some(waits), why);
     }
 
-    fn end(&mut self, id: MessageId, result: &str, state: &mut RelayerState, monitor: &RelayerMonitor) {
+    fn end(&mut self, id: MessageId, result: End, state: &mut RelayerState, monitor: &RelayerMonitor) {
         Progress::new().done(format!("message {id}: {result}"));
         monitor.count(result);
-        state.messages.remove(&id);
+        state.end(id, result);
         self.tries.remove(&id);
     }
 
     fn tries_of(&mut self, id: MessageId) -> &mut RetryState {
         self.tries.get_mut(&id).expect("a message gets its entry when it is chosen")
+    }
+}
+
+impl DeliveryRound<'_> {
+    /// The outcome of a message that waits for a person.
+    fn hold(&self, pending: &PendingMessage, state: &RelayerState) -> Option<DeliveryOutcome> {
+        let Message { id, nonce, .. } = Message::parse(&pending.message.0).ok()?;
+        if takeover::holds(state, nonce) {
+            let why = format!("another wallet may have paid the nonce {nonce}");
+            return Some(DeliveryOutcome::Waits(Waits::Confirmation, why));
+        }
+        self.by_hand.holds(pending, state).then(|| self.by_hand.outcome(id))
     }
 }
 
@@ -286,9 +319,4 @@ fn behind(Numbered { nonce, id }: Numbered, pending: &PendingMessage) -> Deliver
          on the origin chain"
     );
     DeliveryOutcome::Waits(Waits::Origin, why)
-}
-
-fn held(nonce: u32) -> DeliveryOutcome {
-    let why = format!("another wallet may have paid the nonce {nonce}. {}", takeover::ADVICE);
-    DeliveryOutcome::Waits(Waits::Confirmation, why)
 }

@@ -9,8 +9,9 @@ use super::{
 };
 use crate::terminal::{Progress, in_words};
 
-/// The count is read this far below the head: some nodes lack the newest blocks, and only archives go back over 128.
-const LAG: u64 = 32;
+/// How far below the head the count is read. Some nodes lack the newest blocks, and others keep the state of only a few.
+/// After a rejected call, the next distance is tried.
+const LAGS: [u64; 3] = [32, 8, 2];
 
 pub struct LeafCounter {
     /// `--from-block`, until the node was asked for the leaf count before that block.
@@ -20,6 +21,8 @@ pub struct LeafCounter {
     /// A recent block, and the hook's leaf count there. Only an archive node can count at old blocks, so the relayer
     /// fetches the count early, and compares it once the scan has reached that block.
     ahead: Option<(Block, u64)>,
+    /// How many calls for such a count the node has rejected.
+    rejected: usize,
 }
 
 /// The number of leaves that are accounted for. The next leaf is in `block` or later.
@@ -31,7 +34,7 @@ struct LeafCount {
 
 impl LeafCounter {
     pub fn new(from_block: u64) -> Self {
-        Self { from_block: Some(from_block), first: None, ahead: None }
+        Self { from_block: Some(from_block), first: None, ahead: None, rejected: 0 }
     }
 
     /// Fetches, once, the leaf count before the relayer's first block. The earlier blocks must be deep enough.
@@ -66,11 +69,24 @@ impl LeafCounter {
             self.rewind_below(state, self.known(state), messages)?;
             self.first.get_or_insert(LeafCount { messages, block: block.number });
         }
-        // The count may be read at the last deep block even within `LAG`, because the node must have that block anyway.
-        let number = head.saturating_sub(LAG).max(deep.unwrap_or(0));
-        if self.ahead.is_none() && number >= state.next_block.max(1) {
-            self.ahead =
-                Some((origin.block(number).await?, origin.count(state.route.tree_hook, number).await?));
+        // The count may be read at the last deep block even within the lag, because the node must have that block anyway.
+        let number = head.saturating_sub(LAGS[self.rejected % LAGS.len()]).max(deep.unwrap_or(0));
+        if self.ahead.is_some() || number < state.next_block.max(1) {
+            return Ok(());
+        }
+        let block = origin.block(number).await?;
+        match origin.count(state.route.tree_hook, number).await {
+            Ok(messages) => self.ahead = Some((block, messages)),
+            Err(error) if error.is::<CallRejected>() => {
+                self.rejected += 1;
+                if self.rejected == LAGS.len() {
+                    Progress::new().warn(format!(
+                        "if the origin chain's node omits a log, the relayer notices it only at the next message: {}",
+                        in_words(&error)
+                    ));
+                }
+            }
+            Err(error) => return Err(error),
         }
         Ok(())
     }

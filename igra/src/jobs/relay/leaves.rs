@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use anyhow::{Context, Result, ensure};
 use igra_config::HexBytes;
-use igra_events::{Bytes, hyperlane::Message};
+use igra_events::hyperlane::Message;
 
 use super::{
     leaf_count::LeafCounter,
@@ -81,8 +81,7 @@ pub fn store(
         nonces.end = nonces.end.max(message.nonce.saturating_add(1));
         let is_new = first_leaves.get(&message.id).is_none_or(|index| !was_read(*index));
         if is_new && (message.sender, message.destination) == (route.sender, route.destination) {
-            let pending = PendingMessage::new(Bytes(bytes.to_vec()), None, *transaction);
-            state.messages.entry(message.id).or_insert(PendingMessage { block: Some(*block), ..pending });
+            state.messages.entry(message.id).or_insert(PendingMessage::new(bytes, *transaction, *block));
         }
     }
     for (id, index) in first_leaves {

@@ -9,7 +9,8 @@ use igra_api::{
     client::Token,
     rpc::{self, ByRoute, TakenMessages},
 };
-use igra_events::hyperlane::Route;
+use igra_events::hyperlane::{BodyFormat, Route};
+use igra_group::Sompi;
 use serde::{Serialize, de::DeserializeOwned};
 use tokio::time::{Instant, timeout};
 
@@ -43,6 +44,12 @@ pub struct MemberClients {
     is_probed: bool,
     /// The last fault tolerance and number of required reports on which enough members have agreed.
     trust: Option<Trust>,
+    /// The ways of reading the messages that enough members report. There are several while a new policy spreads.
+    pub body_formats: Vec<BodyFormat>,
+    /// The ways that any member reports.
+    claimed_formats: Vec<BodyFormat>,
+    /// The funds that enough members have last reported.
+    pub backing: Option<Sompi>,
 }
 
 struct MemberClient {
@@ -86,6 +93,9 @@ impl MemberClients {
             tolerates_dishonest: false,
             is_probed: false,
             trust: None,
+            body_formats: Vec::new(),
+            claimed_formats: Vec::new(),
+            backing: None,
         }
     }
 
@@ -112,7 +122,17 @@ impl MemberClients {
         let reports =
             Vec::from_iter(lists.iter().map(|list| list.with(MemberReport::new(&list.value, from))));
         let trust = self.check_enough(&reports)?;
+        (self.body_formats, self.backing) =
+            (trust.body_formats(&lists), trust.backing(&lists).or(self.backing));
+        self.claimed_formats = lists.iter().filter_map(|list| list.value.body_format).collect();
         Ok((reports, trust))
+    }
+
+    /// The values of `decimals` with which the group may pay. A single member counts only while too few agree. Members of
+    /// 0.4 report none.
+    pub fn decimals(&self) -> impl Iterator<Item = u8> {
+        let formats = if self.body_formats.is_empty() { &self.claimed_formats } else { &self.body_formats };
+        formats.iter().filter_map(|format| format.decimals)
     }
 
     pub fn name(&self, place: usize) -> String {

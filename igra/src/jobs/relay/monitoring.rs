@@ -1,8 +1,10 @@
 //! Reports the relayer's health: as metrics and probes, and as a log line whenever a problem begins, changes or ends.
 
-use std::{collections::BTreeMap, net::SocketAddr};
+use std::{collections::BTreeMap, net::SocketAddr, time::Duration};
 
 use anyhow::Result;
+use axum::Router;
+use igra_group::Sompi;
 use prometheus::{
     IntCounterVec, IntGauge, IntGaugeVec, Opts, Registry, register_int_counter_vec_with_registry,
     register_int_gauge_vec_with_registry, register_int_gauge_with_registry,
@@ -10,11 +12,11 @@ use prometheus::{
 
 use super::{
     scan::BlockScanner,
-    state::{PendingMessage, RelayerState, Waits},
+    state::{End, PendingMessage, RelayerState, Remark, Waits},
 };
 use crate::jobs::health::{self, Course, Kind, Probes};
 
-/// A kind of problem. Every kind except `Validator`, `Member` and `Unconfirmed` pauses deliveries.
+/// A kind of problem. Those whose effect is [`PAUSED`] pause all deliveries.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum RelayerProblem {
     Origin,
@@ -25,6 +27,8 @@ pub enum RelayerProblem {
     Members,
     Unconfirmed,
     Takeover,
+    Decimals,
+    ByHand,
 }
 
 /// The alerts in `manifests/monitoring/rules.yaml` match these labels.
@@ -49,6 +53,12 @@ pub struct RelayerMonitor {
     behind: IntGauge,
     oldest: IntGauge,
     head: IntGauge,
+    /// These four have no label. As vectors they are absent while their value is unknown.
+    unpaid: IntGaugeVec,
+    unpayable: IntGaugeVec,
+    supply: IntGaugeVec,
+    backing: IntGaugeVec,
+    silence: IntGaugeVec,
 }
 
 impl Kind for RelayerProblem {
@@ -61,6 +71,8 @@ impl Kind for RelayerProblem {
         Self::Members,
         Self::Unconfirmed,
         Self::Takeover,
+        Self::Decimals,
+        Self::ByHand,
     ];
 
     fn label(self) -> &'static str {
@@ -73,6 +85,8 @@ impl Kind for RelayerProblem {
             Self::Members => "members",
             Self::Unconfirmed => "unconfirmed",
             Self::Takeover => "takeover",
+            Self::Decimals => "decimals",
+            Self::ByHand => "by_hand",
         }
     }
 
@@ -85,21 +99,29 @@ impl Kind for RelayerProblem {
             Self::Validator => "continuing without a validator",
             Self::Member => "continuing without a member",
             Self::Unconfirmed => "unconfirmed report",
-            Self::Origin | Self::Reorganisation | Self::Flag | Self::Members | Self::Takeover => PAUSED,
+            Self::ByHand => "messages wait for a confirmation",
+            Self::Origin
+            | Self::Reorganisation
+            | Self::Flag
+            | Self::Members
+            | Self::Takeover
+            | Self::Decimals => PAUSED,
         }
     }
 }
 
 impl RelayerMonitor {
-    pub async fn start(listen: Option<SocketAddr>) -> Result<Self> {
+    pub async fn start(listen: Option<SocketAddr>, routes: Router) -> Result<Self> {
         let opts = |name: &str, help: &str| Opts::new(format!("igra_relay_{name}"), help);
         let registry = Registry::new();
         let gauge = |name, help| register_int_gauge_with_registry!(opts(name, help), registry);
         let gauges =
             |name, help, label| register_int_gauge_vec_with_registry!(opts(name, help), &[label], registry);
+        let if_known = |name, help| register_int_gauge_vec_with_registry!(opts(name, help), &[], registry);
         let ended = opts("ended_total", "Messages that the relayer has finished processing, by `result`.");
         Ok(Self {
-            probes: health::serve(listen, registry.clone(), "the origin chain has not been read yet").await?,
+            probes: health::serve(listen, registry.clone(), "the origin chain has not been read yet", routes)
+                .await?,
             troubles: BTreeMap::new(),
             trouble: gauges("trouble", "1 while the relayer has a problem of this `kind`.", "kind")?,
             messages: gauges(
@@ -120,6 +142,26 @@ impl RelayerMonitor {
                 "The timestamp of the origin chain's newest block, sampled whenever a further block is \
                  confirmed, or 0 before that. It stops advancing when the chain or its finality stalls.",
             )?,
+            unpaid: if_known(
+                "unpaid_sompi",
+                "What is burned but unpaid: the sum of the messages in confirmed blocks whose payment the chain \
+                 has not accepted. A void or dismissed message does not count.",
+            )?,
+            unpayable: if_known(
+                "unpayable_sompi",
+                "The part of `igra_relay_unpaid_sompi` that the group rejects, and that is not cancelled.",
+            )?,
+            supply: if_known(
+                "supply_sompi",
+                "The token's total supply at the newest block. Absent unless the sender is the token itself, as a \
+                 HypERC20 is.",
+            )?,
+            backing: if_known("backing_sompi", "The funds of the group and of its reserve.")?,
+            silence: gauges(
+                "validator_silent_seconds",
+                "For how long this `location` has lacked a checkpoint for a confirmed block, or 0.",
+                "location",
+            )?,
         })
     }
 
@@ -128,8 +170,35 @@ impl RelayerMonitor {
         self.troubles.entry(trouble).or_insert_with(Course::new).note(trouble, cause);
     }
 
-    pub fn count(&self, result: &str) {
-        self.ended.with_label_values(&[result]).inc();
+    pub fn count(&self, result: End) {
+        self.ended.with_label_values(&[result.to_string()]).inc();
+    }
+
+    pub fn show_funds(&self, state: &RelayerState, supply: Option<Sompi>, backing: Option<Sompi>) {
+        let (mut unpaid, mut unpayable) = (0_u64, 0_u64);
+        let is_paid =
+            |it: &PendingMessage| it.waits == Some(Waits::Finality) || it.remarks.contains(&Remark::Accepted);
+        for message in state.messages.values().filter(|it| !is_paid(it)) {
+            let amount = state.transfer(message).map_or(0, |transfer| transfer.amount.0);
+            unpaid = unpaid.saturating_add(amount);
+            if message.waits == Some(Waits::Unpayable) && !message.remarks.contains(&Remark::Cancelled) {
+                unpayable = unpayable.saturating_add(amount);
+            }
+        }
+        let [unpaid, unpayable] = [unpaid, unpayable].map(|sum| state.body_format.map(|_| Sompi(sum)));
+        let gauges = [&self.unpaid, &self.unpayable, &self.supply, &self.backing];
+        for (gauge, amount) in gauges.into_iter().zip([unpaid, unpayable, supply, backing]) {
+            match amount {
+                Some(amount) => {
+                    gauge.with_label_values::<&str>(&[]).set(amount.0.try_into().unwrap_or(i64::MAX))
+                }
+                None => gauge.reset(),
+            }
+        }
+    }
+
+    pub fn show_silence(&self, location: &str, silence: Duration) {
+        self.silence.with_label_values(&[location]).set(silence.as_secs().cast_signed());
     }
 
     pub fn show(&self, state: &RelayerState, scanner: &BlockScanner) {
@@ -165,7 +234,7 @@ mod tests {
     #[tokio::test]
     async fn every_problem_shows_in_the_health_check_until_it_is_over() {
         let address = igra_ports::free_port().unwrap();
-        let mut monitor = RelayerMonitor::start(Some(address)).await.unwrap();
+        let mut monitor = RelayerMonitor::start(Some(address), Router::new()).await.unwrap();
         let mut client = Client::at(format!("http://{address}").parse().unwrap());
         let mut check = async |trouble, cause: Option<&str>| {
             monitor.note(trouble, cause.map(str::to_owned));
@@ -176,8 +245,13 @@ mod tests {
         for &trouble in RelayerProblem::ALL {
             let (during, after) = (check(trouble, Some("no response")).await, check(trouble, None).await);
 
-            let delivers = [RelayerProblem::Validator, RelayerProblem::Member, RelayerProblem::Unconfirmed]
-                .contains(&trouble);
+            let delivers = [
+                RelayerProblem::Validator,
+                RelayerProblem::Member,
+                RelayerProblem::Unconfirmed,
+                RelayerProblem::ByHand,
+            ]
+            .contains(&trouble);
             assert_eq!(during.status, if delivers { CheckStatus::Warn } else { CheckStatus::Fail });
             assert!(during.message.ends_with(": no response"), "{trouble:?}: {}", during.message);
             assert_eq!(after.status, CheckStatus::Pass);

@@ -51,6 +51,11 @@ pub struct RateLimited(String);
 #[error("the origin chain's node rejected the call: {:.200}", visible(.0))]
 pub struct CallRejected(String);
 
+/// The contract has run, and has refused the call. Unlike a [`CallRejected`], no other node would respond otherwise.
+#[derive(Debug, thiserror::Error)]
+#[error("the contract reverted the call")]
+struct Reverted;
+
 #[derive(Debug, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Log {
@@ -60,6 +65,10 @@ pub struct Log {
     #[serde(deserialize_with = "quantity")]
     pub block_number: u64,
     pub transaction_hash: HexBytes<32>,
+    #[serde(deserialize_with = "quantity")]
+    transaction_index: u64,
+    #[serde(deserialize_with = "quantity")]
+    log_index: u64,
 }
 
 #[derive(Clone, Copy, Debug, Deserialize)]
@@ -80,6 +89,8 @@ struct RpcResponse {
 
 #[derive(Deserialize)]
 struct Fault {
+    #[serde(default)]
+    code: i64,
     message: String,
 }
 
@@ -123,6 +134,10 @@ impl Origin {
         })
     }
 
+    pub async fn time_of(&mut self, block: u64) -> Result<u64> {
+        Ok(self.block(block).await?.timestamp)
+    }
+
     pub async fn has_contract(&mut self, address: HexBytes<20>) -> Result<bool> {
         Ok(!self.call::<Bytes>("eth_getCode", json!([address, "latest"])).await?.0.is_empty())
     }
@@ -152,15 +167,31 @@ impl Origin {
         Ok(word.0.last_chunk().copied().map(HexBytes))
     }
 
-    /// The logs of the contracts `of` whose first topic is one of `kinds`. Both ends of the range are included.
+    /// The result of a contract's getter at the newest block. `None` if the contract has no such getter, which the node
+    /// must say twice.
+    pub async fn get(&mut self, contract: HexBytes<20>, selector: &str) -> Result<Option<[u8; 32]>> {
+        for _ in 0..2 {
+            match self.call::<Bytes>("eth_call", json!([{"to": contract, "data": selector}, "latest"])).await
+            {
+                Ok(result) if result.0.len() >= 32 => return Ok(result.0.first_chunk().copied()),
+                Err(error) if !error.is::<Reverted>() => return Err(error),
+                Ok(_) | Err(_) => {}
+            }
+        }
+        Ok(None)
+    }
+
+    /// The logs of the contracts `of` that match `topics`, in the order of the chain. The range includes both ends.
     pub async fn logs(
         &mut self,
         (from, to): (u64, u64),
         of: &[HexBytes<20>],
-        kinds: &[&str],
+        topics: Value,
     ) -> Result<Vec<Log>> {
-        let filter = json!({"fromBlock": format!("{from:#x}"), "toBlock": format!("{to:#x}"), "address": of, "topics": [kinds]});
-        self.call("eth_getLogs", json!([filter])).await
+        let filter = json!({"fromBlock": format!("{from:#x}"), "toBlock": format!("{to:#x}"), "address": of, "topics": topics});
+        let mut logs: Vec<Log> = self.call("eth_getLogs", json!([filter])).await?;
+        logs.sort_by_key(|log| (log.block_number, log.transaction_index, log.log_index));
+        Ok(logs)
     }
 
     /// Calls a contract's getter at a block. The result is empty if the contract did not exist yet.
@@ -180,8 +211,8 @@ impl Origin {
         self.limit.until_ready().await;
         let result = self.send(json!({"jsonrpc": "2.0", "id": 1, "method": method, "params": params})).await;
         match result {
-            Ok(_) => self.pauses.reset(),
-            Err(_) => self.pause(Duration::ZERO),
+            Err(ref error) if !error.is::<Reverted>() => self.pause(Duration::ZERO),
+            Ok(_) | Err(_) => self.pauses.reset(),
         }
         let result = result.with_context(|| format!("could not call {method}"))?;
         serde_json::from_value(result).with_context(|| format!("could not parse the response to {method}"))
@@ -203,7 +234,8 @@ impl Origin {
             bail!(RateLimited(reason(&web::body(answer, MAX_ANSWER_BYTES).await.unwrap_or_default())));
         }
         match serde_json::from_slice(&web::body(answer, MAX_ANSWER_BYTES).await?) {
-            Ok(RpcResponse { error: Some(Fault { message }), .. }) => bail!(CallRejected(message)),
+            Ok(RpcResponse { error: Some(fault), .. }) if fault.is_revert() => bail!(Reverted),
+            Ok(RpcResponse { error: Some(fault), .. }) => bail!(CallRejected(fault.message)),
             Ok(RpcResponse { result, .. }) if status.is_success() => Ok(result),
             Ok(_) | Err(_) => {
                 Err(anyhow!("the origin chain's node responded with {status} and no JSON-RPC result"))
@@ -217,10 +249,17 @@ impl Origin {
     }
 }
 
+impl Fault {
+    /// Nodes share no code for a revert without data, as of an unknown method. Nethermind's is -32015.
+    fn is_revert(&self) -> bool {
+        [3, -32015].contains(&self.code) || self.message.to_lowercase().contains("revert")
+    }
+}
+
 /// The provider's error message. An HTML page may show the secret URL, so it is left out.
 fn reason(body: &[u8]) -> String {
     let text = match serde_json::from_slice(body) {
-        Ok(RpcResponse { error: Some(Fault { message }), .. }) => message,
+        Ok(RpcResponse { error: Some(fault), .. }) => fault.message,
         _ => String::from_utf8_lossy(body).into_owned(),
     };
     let text = text.trim().trim_end_matches('.');

@@ -1,28 +1,30 @@
 //! Derives the outcome of a message's delivery from the responses of several members.
 
+use std::collections::BTreeSet;
+
 use igra_api::{
-    DenialCode, ErrorCode, Open, Refusal, SessionState, VerifyCode,
+    DenialCode, ErrorCode, Open, Receipt, Refusal, SessionState, VerifyCode,
     rpc::{Delivered, Validators},
 };
+use igra_events::transfer::Transfer;
+use igra_group::Sompi;
 
-use super::state::Waits;
+use super::state::{End, Remark, Waits};
 use crate::members::{
     replies::{Reply, count, count_ok, quoted},
     trust::Trust,
 };
 
-/// A bridge may have many messages from before the group's time, and `firstNonce` is never lowered.
-const TOO_OLD: DeliveryOutcome = DeliveryOutcome::Finished("nonce_too_low");
-const PAID: DeliveryOutcome = DeliveryOutcome::Finished("paid");
-const VOID: DeliveryOutcome = DeliveryOutcome::Finished("cancelled");
+const TOO_OLD: DeliveryOutcome = DeliveryOutcome::Finished(End::NonceTooLow);
+const PAID: DeliveryOutcome = DeliveryOutcome::Finished(End::Paid);
+const VOID: DeliveryOutcome = DeliveryOutcome::Finished(End::Cancelled);
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum DeliveryOutcome {
     Waits(Waits, String),
     /// No relayer can get the message paid, whatever limits the policy gets. Only such a message may be dismissed.
     Hopeless(String),
-    /// The relayer has finished with the message. The value is the `result` label of a metric.
-    Finished(&'static str),
+    Finished(End),
 }
 
 impl DeliveryOutcome {
@@ -35,6 +37,8 @@ impl DeliveryOutcome {
     ) -> Option<Self> {
         if count_ok(known, |it| it.is_final) >= trust.witnesses() {
             Some(PAID)
+        } else if count_ok(known, |it| it.is_void) >= trust.witnesses() {
+            Some(VOID)
         } else if count_ok(known, |it| it.delivered) >= trust.witnesses() {
             Some(Self::Waits(Waits::Finality, in_state(SessionState::Settled)))
         } else {
@@ -112,6 +116,37 @@ impl DeliveryOutcome {
     }
 }
 
+/// The outcome of a transfer that no policy allows. It needs neither a proof nor a confirmation.
+pub fn without_payment(transfer: Transfer, has_checked_decimals: bool) -> Option<DeliveryOutcome> {
+    if transfer.amount == Sompi(0) && (has_checked_decimals || !transfer.is_rounded) {
+        return Some(DeliveryOutcome::Finished(End::Zero));
+    }
+    let error = transfer.recipient.err()?;
+    Some(DeliveryOutcome::Hopeless(format!("{} ({})", quoted(&error.message), error.code.as_str())))
+}
+
+/// Records what the members have said of a message in one attempt. Only an acceptance can be undone.
+pub fn update_remarks(
+    remarks: &mut BTreeSet<Remark>,
+    known: &[Reply<Result<Delivered, Refusal>>],
+    receipts: &[Reply<Result<Receipt, Refusal>>],
+    trust: Trust,
+) {
+    let is_invalid =
+        |it: &Result<Receipt, Refusal>| it.as_ref().is_err_and(|it| it.is(VerifyCode::InvalidRecipient));
+    remarks.remove(&Remark::Accepted);
+    for (remark, members) in [
+        (
+            Remark::Accepted,
+            count_ok(receipts, |it| matches!(it.state, SessionState::Accepted | SessionState::Settled)),
+        ),
+        (Remark::Cancelled, count_ok(known, |it| it.cancelled)),
+        (Remark::InvalidRecipient, count(receipts, is_invalid)),
+    ] {
+        remarks.extend((members >= trust.witnesses()).then_some(remark));
+    }
+}
+
 fn in_state(state: SessionState) -> String {
     format!("its state in the group is {}", Open::Known(state))
 }
@@ -171,6 +206,13 @@ mod tests {
         assert_eq!(DeliveryOutcome::without_delivery(&paid(1), &too_old(2), 0, trust), None);
         assert_eq!(DeliveryOutcome::without_delivery(&paid(2), &[], 0, trust), Some(PAID));
         assert_eq!(DeliveryOutcome::without_delivery(&[], &too_old(3), 0, trust), Some(TOO_OLD));
+        let mut void = Delivered::new(false, false, true, None);
+        void.is_void = true;
+        let void = |members| from_each(vec![Ok(void.clone()); members]);
+        assert_eq!(
+            [1, 2].map(|it| DeliveryOutcome::without_delivery(&void(it), &[], 0, trust)),
+            [None, Some(VOID)]
+        );
         assert_eq!(waits.clone().unless_cancelled(&cancelled(2), trust), waits);
         assert!(matches!(waits.unless_cancelled(&cancelled(3), trust), DeliveryOutcome::Hopeless(_)));
     }

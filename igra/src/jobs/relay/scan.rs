@@ -9,12 +9,13 @@ use std::{
 use anyhow::{Result, ensure};
 use igra_config::HexBytes;
 use igra_events::hyperlane::Numbered;
+use serde_json::{Value, json};
 
 use super::{
     leaf_count::LeafCounter,
     leaves::{self, DISPATCH, INSERTED, LogEntry},
     origin::{CallRejected, Log, Origin, RateLimited},
-    state::{RelayerState, Route},
+    state::{PendingMessage, RelayerState, Route},
 };
 use crate::terminal::{Progress, duration, in_words};
 
@@ -22,6 +23,10 @@ use crate::terminal::{Progress, duration, in_words};
 const REPORT_EVERY: Duration = Duration::from_secs(60);
 /// Scanning pauses while this many messages await their first delivery attempt, so that the state stays small.
 const MAX_UNTRIED: usize = 1_000;
+/// The most messages in the state that are not deep enough yet.
+const MAX_UPCOMING: usize = 5_000;
+/// A preview reads this many blocks again, because the newest blocks change most often.
+const PREVIEW_OVERLAP: u64 = 32;
 
 /// A reorganisation has removed a block that was already scanned. The value is the block's number.
 #[derive(Debug, thiserror::Error)]
@@ -42,7 +47,7 @@ pub struct Depth {
 }
 
 pub struct BlockScanner {
-    origin: Origin,
+    pub origin: Origin,
     leaf_counter: LeafCounter,
     depth: Depth,
     max_blocks: u64,
@@ -55,6 +60,8 @@ pub struct BlockScanner {
     /// The last block that was deep enough.
     deep: Option<u64>,
     head: u64,
+    /// The first block that [`Self::preview`] has not read.
+    previewed: u64,
     /// The head's timestamp when `deep` last moved. A node without peers still responds, and finality can stall.
     pub head_time: u64,
     /// The Mailbox's domain, once both contracts were found.
@@ -74,6 +81,7 @@ impl BlockScanner {
             backlog: None,
             deep: None,
             head: 0,
+            previewed: 0,
             head_time: 0,
             domain: None,
         }
@@ -126,6 +134,7 @@ impl BlockScanner {
         };
         leaves::store(&entries, latest, &self.leaf_counter, state)?;
         (state.next_block, state.last_block) = (to + 1, state.last_block.max(Some((to, hash))));
+        state.upcoming.retain(|_, it| it.block > Some(to));
         self.report_backlog(self.behind(state));
         Ok(self.behind(state) > 0)
     }
@@ -150,14 +159,46 @@ impl BlockScanner {
         Ok(found)
     }
 
-    pub async fn time_of(&mut self, block: u64) -> Result<u64> {
-        Ok(self.origin.block(block).await?.timestamp)
+    /// Reads the route's messages in the next blocks that are not deep enough, so that people can look them up. No
+    /// delivery depends on them.
+    pub async fn preview(&mut self, state: &mut RelayerState) -> Result<()> {
+        let overlap = PREVIEW_OVERLAP.min(self.blocks / 2);
+        let from = self.previewed.min(self.head).saturating_sub(overlap).max(state.next_block);
+        let (to, route) = (self.head.min(from + self.blocks - 1), state.route);
+        if from > to || self.behind(state) > 0 {
+            return Ok(());
+        }
+        let Some(logs) = self.logs_of((from, to), &[route.mailbox], json!([DISPATCH, route.sender])).await?
+        else {
+            return Ok(());
+        };
+        state
+            .upcoming
+            .retain(|_, it| it.block < Some(from) || it.block > Some(to) && it.block <= Some(self.head));
+        for entry in leaves::entries(&logs, route)? {
+            if let LogEntry::Sent { message, bytes, transaction, block } = entry
+                && (message.sender, message.destination) == (route.sender, route.destination)
+                && state.upcoming.len() < MAX_UPCOMING
+            {
+                state.upcoming.insert(message.id, PendingMessage::new(bytes, transaction, block));
+            }
+        }
+        self.previewed = to + 1;
+        Ok(())
+    }
+
+    async fn logs(&mut self, range: (u64, u64), route: Route) -> Result<Option<Vec<Log>>> {
+        self.logs_of(range, &[route.mailbox, route.tree_hook], json!([[DISPATCH, INSERTED]])).await
     }
 
     /// The logs of a block range. `None` if the caller should retry with a smaller range.
-    async fn logs(&mut self, (from, to): (u64, u64), route: Route) -> Result<Option<Vec<Log>>> {
-        let logs =
-            self.origin.logs((from, to), &[route.mailbox, route.tree_hook], &[DISPATCH, INSERTED]).await;
+    async fn logs_of(
+        &mut self,
+        (from, to): (u64, u64),
+        of: &[HexBytes<20>],
+        topics: Value,
+    ) -> Result<Option<Vec<Log>>> {
+        let logs = self.origin.logs((from, to), of, topics).await;
         if let Err(error) = &logs
             && !error.is::<RateLimited>()
             && to > from

@@ -1,7 +1,7 @@
 //! Saves the relayer's position on the origin chain, and its messages that are not final, in one file.
 
 use std::{
-    collections::{BTreeMap, BTreeSet},
+    collections::{BTreeMap, BTreeSet, VecDeque},
     fs::{self, File},
     io::ErrorKind,
     ops::{Not, Range},
@@ -9,18 +9,22 @@ use std::{
 };
 
 use anyhow::{Context, Result, anyhow, ensure};
-use igra_config::{HexBytes, text::visible};
+use igra_config::HexBytes;
 use igra_events::{
     Bytes,
-    hyperlane::{Message, Numbered},
+    hyperlane::{BodyFormat, Message, Numbered},
+    transfer::Transfer,
 };
 use serde::{Deserialize, Serialize};
 use serde_json::json;
+use tokio::sync::watch;
 
 use super::grace::GracePeriods;
-use crate::terminal::{Output, now, time};
+use crate::terminal::now;
 
 const FORMAT: u32 = 1;
+/// The state remembers this many ended messages for each reason, so that a flood of one kind displaces no other.
+const MAX_ENDED: usize = 1_000;
 
 /// Selects the messages that a relayer delivers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -72,6 +76,18 @@ pub struct RelayerState {
     /// The checkpoint locations that had a reorganisation flag when they last responded.
     pub flagged: BTreeSet<String>,
     pub messages: BTreeMap<HexBytes<32>, PendingMessage>,
+    /// When the relayer first met members that round amounts down, in seconds since 1970.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub rounds_since: Option<u64>,
+    /// How the members read the messages.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub body_format: Option<BodyFormat>,
+    /// The messages in blocks that are not deep enough yet.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub upcoming: BTreeMap<HexBytes<32>, PendingMessage>,
+    /// The latest messages that ended unpaid. The members know nothing of these, or only their ids.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub ended: BTreeMap<End, VecDeque<PendingMessage>>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -90,6 +106,37 @@ pub struct PendingMessage {
     /// The reason why the message is not final. `None` before the first delivery attempt.
     pub waits: Option<Waits>,
     pub why: String,
+    /// Whether version 0.4 may have listed the message as unpayable: see `by_hand`.
+    #[serde(default, skip_serializing_if = "Not::not")]
+    pub may_be_paid_by_hand: bool,
+    /// What enough members have said of the message.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub remarks: BTreeSet<Remark>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Remark {
+    /// The chain has accepted the message's transaction, so the wallet no longer has its amount.
+    Accepted,
+    Cancelled,
+    /// Nobody has the recipient's key. Only the members know the script addresses that show this.
+    InvalidRecipient,
+}
+
+/// Why the relayer has finished with a message. The names are the `result` label of a metric.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, strum::Display)]
+#[serde(rename_all = "snake_case")]
+#[strum(serialize_all = "snake_case")]
+pub enum End {
+    Paid,
+    /// The message is void.
+    Cancelled,
+    Dismissed,
+    /// A bridge may have many messages from before the group's time, and `firstNonce` is never lowered.
+    NonceTooLow,
+    /// The amount is less than one sompi.
+    Zero,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -97,7 +144,7 @@ pub struct PendingMessage {
 pub enum Waits {
     /// The group has accepted another message, which the relayer has not found on the origin chain yet.
     Origin,
-    /// The bridge's previous wallet may have paid the message, so a person must confirm the first unpaid nonce.
+    /// The bridge's previous wallet or a person may have paid the message, so somebody must confirm that it is unpaid.
     Confirmation,
     Validators,
     Payment,
@@ -123,22 +170,42 @@ pub struct Takeover {
 /// The state file, locked so that only one relayer at a time uses it.
 pub struct StateFile {
     path: PathBuf,
-    saved: Option<RelayerState>,
+    saved: watch::Sender<Option<RelayerState>>,
     _lock: File,
 }
 
+impl RelayerState {
+    /// The payment that a message asks for, if its body can be read.
+    pub fn transfer(&self, pending: &PendingMessage) -> Option<Transfer> {
+        pending.transfer(self.body_format?)
+    }
+
+    pub fn end(&mut self, id: HexBytes<32>, end: End) {
+        if let Some(message) = self.messages.remove(&id).filter(|_| end != End::Paid) {
+            let ended = self.ended.entry(end).or_default();
+            ended.push_front(message);
+            ended.truncate(MAX_ENDED);
+        }
+    }
+}
+
 impl PendingMessage {
-    pub fn new(message: Bytes, leaf: Option<u32>, transaction: HexBytes<32>) -> Self {
-        let found = now();
+    pub fn new(message: &[u8], transaction: HexBytes<32>, block: u64) -> Self {
         Self {
-            message,
-            leaf,
+            message: Bytes(message.to_vec()),
+            leaf: None,
             transaction,
-            block: None,
-            found,
+            block: Some(block),
+            found: now(),
+            may_be_paid_by_hand: false,
+            remarks: BTreeSet::new(),
             waits: None,
             why: "no delivery attempt yet".to_owned(),
         }
+    }
+
+    pub fn transfer(&self, format: BodyFormat) -> Option<Transfer> {
+        format.read(&Message::parse(&self.message.0).ok()?).ok()
     }
 
     pub fn nonce(&self) -> Option<u32> {
@@ -187,6 +254,10 @@ impl StateFile {
             grace: GracePeriods::default(),
             flagged: BTreeSet::new(),
             messages: BTreeMap::new(),
+            rounds_since: None,
+            body_format: None,
+            upcoming: BTreeMap::new(),
+            ended: BTreeMap::new(),
         };
         let state = saved.clone().unwrap_or_else(new);
         ensure!(
@@ -196,52 +267,26 @@ impl StateFile {
             path.display(),
             json!(state.route)
         );
-        Ok((Self { path: path.to_owned(), saved, _lock: lock }, state))
+        Ok((Self { path: path.to_owned(), saved: watch::Sender::new(saved), _lock: lock }, state))
+    }
+
+    /// Follows the content of the file.
+    pub fn subscribe(&self) -> watch::Receiver<Option<RelayerState>> {
+        self.saved.subscribe()
     }
 
     /// Saves a changed state atomically: a crash leaves the old file or the new one.
     pub fn save(&mut self, state: &RelayerState) -> Result<()> {
-        if self.saved.as_ref() == Some(state) {
+        if self.saved.borrow().as_ref() == Some(state) {
             return Ok(());
         }
         crate::file::replace(&self.path, (serde_json::to_string_pretty(state)? + "\n").as_bytes())?;
-        self.saved = Some(state.clone());
+        self.saved.send_replace(Some(state.clone()));
         Ok(())
     }
 }
 
-pub fn print(path: &Path, output: Output) -> Result<()> {
-    let state = read(path)?
-        .with_context(|| format!("{} does not exist: has the relayer run yet?", path.display()))?;
-    let gone = state.has_searched.then_some(&state.unfound);
-    if output == Output::Json {
-        println!("{}", json!({"nextBlock": state.next_block, "messages": state.messages, "gone": gone}));
-        return Ok(());
-    }
-    println!(
-        "The next block to read is {}. Messages that are not final: {}",
-        state.next_block,
-        state.messages.len()
-    );
-    match gone {
-        Some(gone) => {
-            println!("Messages that the group accepted but the origin chain no longer has: {}", gone.len())
-        }
-        None => println!("The relayer has not compared the group's messages with the whole origin chain."),
-    }
-    for Numbered { nonce, id } in gone.into_iter().flatten() {
-        println!("  {id} with the nonce {nonce}");
-    }
-    let mut messages = Vec::from_iter(&state.messages);
-    messages.sort_by_key(|(_, message)| (message.waits != Some(Waits::Unpayable), message.leaf));
-    for (id, PendingMessage { transaction, found, waits, why, .. }) in messages {
-        let verdict = if *waits == Some(Waits::Unpayable) { "cannot be paid" } else { "waits" };
-        println!("\n{id} {verdict}: {}\n  sent by {transaction}, found at {}", visible(why), time(*found));
-    }
-    Ok(())
-}
-
-fn read(path: &Path) -> Result<Option<RelayerState>> {
+pub fn read(path: &Path) -> Result<Option<RelayerState>> {
     let text = match fs::read(path) {
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
         text => text.with_context(|| format!("could not read {}", path.display()))?,
@@ -269,6 +314,7 @@ mod tests {
             include_str!("../../../../releases/formats/0.1-third/relay-1-unfound.json"),
             include_str!("../../../../releases/formats/0.2/relay-1-validators.json"),
             include_str!("../../../../releases/formats/0.3/relay-1-takeover.json"),
+            include_str!("../../../../releases/formats/0.5/relay-1-warp.json"),
         ] {
             let state: RelayerState = serde_json::from_str(written).unwrap();
 

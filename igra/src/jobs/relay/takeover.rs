@@ -8,7 +8,7 @@ use anyhow::Result;
 use super::state::{RelayerState, Waits};
 
 /// A message may be this much older than the relayer, because clocks differ and a pod takes time to start.
-const TOLERANCE_SECONDS: u64 = 600;
+pub const TOLERANCE_SECONDS: u64 = 600;
 
 pub const ADVICE: &str = "Stop that wallet, and raise firstNonce in the policy above its last paid nonce. Confirm the \
     first unpaid nonce with --unpaid-from NONCE, on Kubernetes as a flag of `igra access companion relayer`";
@@ -55,7 +55,6 @@ mod tests {
     use std::future::ready;
 
     use igra_config::HexBytes;
-    use igra_events::Bytes;
 
     use super::*;
     use crate::jobs::relay::state::{PendingMessage, Takeover};
@@ -124,8 +123,8 @@ mod tests {
         state.messages.clear();
         for &(nonce, block, waits) in messages {
             let bytes = [&[3, 0, 0, 0, nonce][..], &[0; 72]].concat();
-            let new = PendingMessage::new(Bytes(bytes), None, HexBytes([0; 32]));
-            state.messages.insert(HexBytes([nonce; 32]), PendingMessage { block: Some(block), waits, ..new });
+            let new = PendingMessage::new(&bytes, HexBytes([0; 32]), block);
+            state.messages.insert(HexBytes([nonce; 32]), PendingMessage { waits, ..new });
         }
         state
     }

@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 use super::Payment;
 use crate::{
     payments::{
+        bridge_message::Verdict,
         follow::{REPLACE, event_json, is_done, state_of, summary},
         replacements::ReplacementSearch,
         stops::{ASK_FIRST, UNKNOWN_STOPS, describe, stops_of},
@@ -21,7 +22,13 @@ impl Payment {
         if output == Output::Json {
             return println!("{}", self.as_json());
         }
-        self.print_request();
+        match self.message.as_ref().filter(|_| !self.is_known()) {
+            Some(message) if self.answers.iter().all(|(_, answer)| matches!(answer, Ok(None))) => {
+                return println!("{message}");
+            }
+            Some(message) => println!("{message}"),
+            None => self.print_request(),
+        }
         let stops = stops_of(self.events());
         let texts = self.answers.iter().map(|(member, answer)| {
             let text = match answer {
@@ -42,6 +49,17 @@ impl Payment {
         for (members, text) in by_text(texts) {
             println!("\n{members}: {}", visible(&text));
         }
+        // The members explain a payment that they are making, but not how to go on with one that they refuse.
+        if let Some(message) = self
+            .message
+            .as_ref()
+            .filter(|it| self.is_known() && it.next.is_some() && it.state != Verdict::Waits)
+        {
+            println!(
+                "
+The relayer: {message}"
+            );
+        }
         match &self.replacement {
             Some(replacement) => println!("\n{}", replacement.advice()),
             // Their explanations have named the stops.
@@ -52,7 +70,9 @@ impl Payment {
             None if self.is_void() && self.events().all(|event| event.stops.is_none()) => {
                 println!("\n{UNKNOWN_STOPS}.")
             }
-            None if self.is_void() => println!("\n{REPLACE}. A bridge message cannot be replaced."),
+            None if self.is_void() && self.message.is_none() => {
+                println!("\n{REPLACE}. A bridge message cannot be replaced.")
+            }
             None => {}
         }
     }
@@ -95,7 +115,7 @@ impl Payment {
         json!({
             "event": self.key, "source": self.source, "members": Vec::from_iter(self.answers.iter().map(answer)),
             "replacement": self.replacement.as_ref().map(ReplacementSearch::as_json), "known": self.is_known(),
-            "stops": stops_of(self.events()),
+            "stops": stops_of(self.events()), "message": self.message,
         })
     }
 }

@@ -33,7 +33,8 @@ pub struct HyperlaneSource {
     pub threshold: u8,
     /// The format of the message body: `warp`, `igra-v1` or `igra-exit`. See docs/reference/sources.md#hyperlane.
     pub decoder: Decoder,
-    /// The number of decimals in the messages' amounts, at most 24. Required with `warp`, and not allowed otherwise.
+    /// The number of decimals in the messages' amounts, at most 24: the token's own, unless it scales its messages.
+    /// Required with `warp`, and not allowed otherwise.
     pub decimals: Option<u8>,
     /// Settings for exits from the Igra L2. Required with `igra-exit`, and not allowed otherwise.
     pub exit: Option<ExitRule>,

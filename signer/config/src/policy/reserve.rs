@@ -68,14 +68,17 @@ pub fn missing_former_addresses(
     network: Network,
     group_address: &str,
 ) -> Vec<String> {
-    let all = |rule: &ReserveRule| {
-        let cold = descriptor(rule, network, group_address).ok().map(|reserve| reserve.cold_address());
-        Vec::from_iter(rule.former_addresses.iter().cloned().chain(cold).chain([rule.address.clone()]))
-    };
+    let all = |rule| addresses(rule, network, group_address);
     let (mut known, mut missing) = (BTreeSet::from_iter(all(new)), all(old));
     missing.retain(|address| known.insert(address.clone()));
     let room = MAX_FORMER_ADDRESSES.saturating_sub(new.former_addresses.len());
     missing.split_off(missing.len().saturating_sub(room))
+}
+
+/// The addresses of the block's former reserves, and both addresses of the present one.
+pub fn addresses(rule: &ReserveRule, network: Network, group_address: &str) -> Vec<String> {
+    let cold = descriptor(rule, network, group_address).ok().map(|reserve| reserve.cold_address());
+    rule.former_addresses.iter().cloned().chain(cold).chain([rule.address.clone()]).collect()
 }
 
 impl PolicyFile {

@@ -5,9 +5,12 @@ use serde::{Deserialize, Serialize};
 use super::{fail, no_doubles};
 use crate::{HyperlaneSource, LayerZeroSource, PolicyFile, Problem, defaults};
 
-/// The longest deadline of a source. Without a limit, requests that can never be paid would pile up. `at_most_30_days`
-/// in `crds/src/rules.rs` has the same limit.
-const MAX_DEADLINE_SECONDS: u64 = 30 * 86_400;
+/// The longest deadline of a source of requests. Without a limit, requests that can never be paid would pile up.
+/// `longest_deadline` in `crds/src/rules.rs` has both limits too.
+const MAX_DEADLINE_DAYS: u64 = 30;
+/// A bridge's user cannot ask again, so a longer deadline than the default must be able to revive an expired message.
+const MAX_BRIDGE_DEADLINE_DAYS: u64 = 3_650;
+const DAY_SECONDS: u64 = 86_400;
 
 /// A source of payment requests.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -77,8 +80,9 @@ impl SourceRule {
         if self.deadline_seconds == 0 {
             return fail("deadlineSeconds", "at least 1 second is needed");
         }
-        if self.deadline_seconds > MAX_DEADLINE_SECONDS {
-            return fail("deadlineSeconds", "must be at most 2592000 (30 days)");
+        let days = if self.api().is_some() { MAX_DEADLINE_DAYS } else { MAX_BRIDGE_DEADLINE_DAYS };
+        if self.deadline_seconds > days * DAY_SECONDS {
+            return fail("deadlineSeconds", format!("must be at most {} ({days} days)", days * DAY_SECONDS));
         }
         if self.max_waiting == 0 {
             return fail("maxWaiting", "must be at least 1, or nothing could be paid");
@@ -102,11 +106,11 @@ impl SourceRule {
 }
 
 impl SourceKind {
-    /// A bridge's user cannot ask again, so a message may wait for as long as possible.
+    /// A bridge's user cannot ask again, so a message waits longer than a request.
     pub fn default_deadline_seconds(&self) -> u64 {
         match self {
             Self::Api(_) => defaults::DEADLINE_SECONDS,
-            Self::Hyperlane(_) | Self::LayerZero(_) => MAX_DEADLINE_SECONDS,
+            Self::Hyperlane(_) | Self::LayerZero(_) => MAX_DEADLINE_DAYS * DAY_SECONDS,
         }
     }
 
@@ -181,7 +185,7 @@ struct SourceForm {
     /// The name by which requests refer to the source.
     name: String,
     /// A request expires at a member that has approved no transaction for it this long after first seeing it. From 1 to
-    /// 2592000 (30 days). Default: 24 hours for `api`, 30 days for a bridge.
+    /// 2592000 (30 days), or to ten years for a bridge. Default: 24 hours for `api`, 30 days for a bridge.
     deadline_seconds: Option<u64>,
     /// How many requests of this source may wait at the same time. Further requests are rejected with
     /// `too_many_waiting`. Default: `10000`.
@@ -235,6 +239,20 @@ mod tests {
         let policy = parse(EXAMPLE).unwrap();
         assert!(policy.sources.iter().all(|source| source.deadline_seconds == 30 * 86_400));
         assert_eq!(parse(&policy.to_yaml()), Ok(policy));
+    }
+
+    #[test]
+    fn the_default_deadline_of_a_bridge_can_be_extended() {
+        let with = |days: u64| {
+            parse(&EXAMPLE.replacen(
+                "  hyperlane:",
+                &format!("  deadlineSeconds: {}\n  hyperlane:", days * 86_400),
+                1,
+            ))
+        };
+
+        assert_eq!(with(60).map(|policy| policy.sources[0].deadline_seconds), Ok(60 * 86_400));
+        assert!(with(3_651).unwrap_err().contains("3650 days"));
     }
 
     #[test]

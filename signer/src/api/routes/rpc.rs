@@ -10,18 +10,20 @@ use axum::{
 use futures::{StreamExt, stream};
 use igra_api::routes::Callers;
 use igra_api::{
-    ErrorCode,
-    rpc::{self, ByEvent, ByMessage, ByMessageId, ByRoute, Delivered, TakenMessages, Validators},
+    Amount, ErrorCode,
+    rpc::{
+        self, ByEvent, ByMessage, ByMessageId, ByRoute, Delivered, RoundedDelivery, TakenMessages, Validators,
+    },
 };
 use igra_config::Role;
-use igra_core::{DenialCode, SessionState};
+use igra_core::{DenialCode, GroupView, SessionState};
 use igra_events::{
-    Submission, VerifyError,
-    hyperlane::{self, Message},
+    Submission, VerifyCode, VerifyError,
+    hyperlane::{self, Delivery, Message},
     parse_object,
     rpc::{Call, Calls, Fault},
 };
-use igra_group::{Quorum, Threshold};
+use igra_group::{Quorum, Sompi, Threshold};
 use serde::Serialize;
 use serde_json::{Value, json, value::RawValue};
 
@@ -33,6 +35,7 @@ use crate::{
         ledger::{caught_up, read_ledger},
         server::auth,
     },
+    date::utc_now,
     runtime::handle::NoAnswer,
 };
 
@@ -109,7 +112,7 @@ async fn perform(api: &Api, caller: &RpcCaller, call: &Call<'_>) -> Result<Value
         name if name == rpc::SUBMIT.name => submit(api, caller, Submission::parse(params)).await,
         name if name == rpc::STATUS.name => status(api, caller, parse_object(params)?).await,
         name if name == rpc::DELIVER.name => {
-            submit(api, caller, parse_object(params).map(Submission::Hyperlane)).await
+            submit(api, caller, parse_object(params).and_then(|it| submission_of(api, it))).await
         }
         name if name == rpc::VALIDATORS.name => validators(api, parse_object(params)?),
         name if name == rpc::DELIVERED.name => delivered(api, parse_object(params)?).await,
@@ -129,6 +132,18 @@ async fn submit(
     parsed: Result<Submission, VerifyError>,
 ) -> Result<Value, ApiError> {
     api.submit(parsed, caller.name.as_deref()).await.map(|(_, receipt)| json!(receipt))
+}
+
+fn submission_of(api: &Api, delivery: RoundedDelivery) -> Result<Submission, VerifyError> {
+    let RoundedDelivery { message, metadata, round_down, .. } = delivery;
+    let parsed = Message::parse(&message.0)?;
+    let transfer = (api.verifier)().body_format(parsed.route()).and_then(|format| format.read(&parsed));
+    if !round_down && transfer.is_ok_and(|transfer| transfer.is_rounded) {
+        let message =
+            "the amount has a fraction of a sompi: upgrade the relayer, or set roundDown".to_owned();
+        return Err(VerifyError { code: VerifyCode::UndecodableBody, field: None, message });
+    }
+    Ok(Submission::Hyperlane(Delivery { message, metadata }))
 }
 
 async fn status(api: &Api, caller: &RpcCaller, ByEvent { event, .. }: ByEvent) -> Result<Value, ApiError> {
@@ -153,17 +168,15 @@ async fn delivered(api: &Api, ByMessageId { message_id, .. }: ByMessageId) -> Re
     let paid = session.filter(|session| matches!(session.state, SessionState::Settled | SessionState::Paid));
     let is_final = paid.as_ref().is_some_and(|session| session.state == SessionState::Paid);
     let is_cancelled = paid.is_none() && (is_void || denial == Some(DenialCode::Cancelled));
-    Ok(json!(Delivered::new(
-        paid.is_some(),
-        is_final,
-        is_cancelled,
-        paid.and_then(|session| session.transaction)
-    )))
+    let mut delivered =
+        Delivered::new(paid.is_some(), is_final, is_cancelled, paid.and_then(|it| it.transaction));
+    delivered.is_void = is_void;
+    Ok(json!(delivered))
 }
 
-/// Lists the bridge messages that this member has accepted. It needs no role `read`: the origin chain shows them too.
+/// Lists the bridge messages that this member has accepted. It needs no role `read`: the chains show all of it.
 async fn taken(api: &Api, ByRoute { route, from_nonce, .. }: ByRoute) -> Result<Value, ApiError> {
-    (api.verifier)().check_route(route)?;
+    let body_format = (api.verifier)().body_format(route)?;
     let (ledger, group) = caught_up(&Api { handle: api.handle.at_read_priority(), ..api.clone() }).await?;
     let (messages, before) = read_ledger(&ledger, move |ledger| {
         Ok((ledger.messages(route, from_nonce, MAX_MESSAGES)?, ledger.message_before(route, from_nonce)?))
@@ -174,7 +187,20 @@ async fn taken(api: &Api, ByRoute { route, from_nonce, .. }: ByRoute) -> Result<
     let liars = Threshold::new(api.identity.network, group.threshold, members)
         .and_then(|threshold| Ok(Quorum::new(threshold, Some(group.quorum))?.tolerates_lying(threshold)))
         .expect("the group was checked at the start");
-    Ok(json!(TakenMessages::new(more, messages, before, api.identity.member.clone(), needed, liars)))
+    let mut taken = TakenMessages::new(more, messages, before, api.identity.member.clone(), needed, liars);
+    (taken.body_format, taken.backing_sompi) = (Some(body_format), backing(api, &group));
+    Ok(json!(taken))
+}
+
+/// The funds of the group and of its reserve. `None` until this member has read both.
+fn backing(api: &Api, group: &GroupView) -> Option<Amount> {
+    let in_reserve = match api.handle.reserve() {
+        Some(reserve) => {
+            reserve.status(utc_now()).funds.map(|it| it.balance_sompi.0.0 + it.cold_balance_sompi.0.0)?
+        }
+        None => 0,
+    };
+    group.node_synced.then_some(Amount(Sompi(group.balance.0 + in_reserve)))
 }
 
 /// Returns a Hyperlane message's proof. It needs no role `read`, because validators publish their signatures.

@@ -6,6 +6,7 @@ mod proxies;
 mod repeated;
 mod takeover;
 mod undone;
+mod warp;
 
 use std::{
     fs, io,

@@ -12,7 +12,6 @@ use serde_json::{Value, json};
 use crate::world::{FUNDS, Plan, World};
 
 const PAGE: &str = include_str!("../../../../docs/reference/sources.md");
-const BRIDGE_GUIDE: &str = include_str!("../../../../docs/guides/run-a-bridge.md");
 /// All messages in `docs/examples` pay this address.
 const RECIPIENT: &str = "kaspasim:qpumuen7l8wthtz45p3ftn58pvrs9xlumvkuu2xet8egzkcklqtes65ue9mw6";
 
@@ -107,8 +106,7 @@ async fn start() -> World {
         .unwrap();
     let public_key = anna["publicKey"].as_str().unwrap().to_owned();
     let anna = Approver { name: "anna".to_owned(), scheme: ApproverScheme::Schnorr, public_key };
-    let exits = BRIDGE_GUIDE.split("```").find_map(|block| block.strip_prefix("yaml\nsources:")).unwrap();
-    let sources = (blocks(PAGE, "yaml") + exits).replace("FIRST_UNPAID_NONCE", "0");
+    let sources = blocks(PAGE, "yaml").replace("FIRST_UNPAID_NONCE", "0");
     let sources: Vec<SourceRule> = serde_yaml::from_str(&sources).unwrap();
     let changed = world.fleet.change_policy(|policy| {
         policy.destinations = DestinationRule { anyone: true, ..DestinationRule::default() };

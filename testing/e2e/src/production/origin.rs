@@ -1,4 +1,4 @@
-//! Runs the origin chain of a bridge where pods can reach it: Hyperlane's contracts on anvil, with one signed exit.
+//! Runs the origin chain of a bridge where pods can reach it: Hyperlane's contracts on anvil, with two signed exits.
 
 use std::fs;
 
@@ -18,6 +18,8 @@ pub struct Origin {
     pub source: Value,
     /// `spec.relayer`.
     pub relayer: Value,
+    /// The id of the second exit, whose address is mistyped.
+    pub mistyped: String,
     _servers: [Child; 2],
 }
 
@@ -51,7 +53,8 @@ impl Origin {
         .await?;
 
         let mut source = json!(fleet::sample(environment, "policies/bridge.yaml")?["spec"]["sources"][0]);
-        let deployed = deploy_and_send(shell, &url, &source["hyperlane"], &exit(address, sompi)).await?;
+        let exits = [exit(address, sompi), exit(&address[..address.len() - 1], sompi)];
+        let (deployed, mistyped) = deploy_and_send(shell, &url, &source["hyperlane"], exits).await?;
         for (field, name) in [("sender", "sender"), ("treeHook", "hook"), ("validators", "validators")] {
             source["hyperlane"][field] = deployed[name].clone();
         }
@@ -59,21 +62,28 @@ impl Origin {
             "source": source["name"], "mailbox": deployed["mailbox"], "fromBlock": 0, "egressPorts": [chain.port()],
             "checkpoints": VALIDATORS.map(|validator| format!("http://{files}/{validator}")),
         });
-        Ok(Self { url, source, relayer, _servers: servers })
+        Ok(Self { url, source, relayer, mistyped, _servers: servers })
     }
 }
 
-/// Returns the addresses of the contracts and the validators, once the message is final.
-async fn deploy_and_send(shell: &Shell<'_>, url: &str, route: &Value, body: &str) -> Result<Value> {
+/// Returns the addresses of the contracts and the validators, and the last message's id, once the messages are final.
+async fn deploy_and_send(
+    shell: &Shell<'_>,
+    url: &str,
+    route: &Value,
+    bodies: [String; 2],
+) -> Result<(Value, String)> {
     let recipient = route["recipient"].as_str().context("the sample has no recipient")?;
     let settings = json!({
         "url": url, "domain": route["origin"], "destination": route["destination"], "folders": VALIDATORS,
         "recipient": format!("0x{:0>64}", recipient.trim_start_matches("0x")),
     });
-    let (send, finalize) = (json!({"body": body}), json!({"method": "anvil_mine", "params": [100]}));
+    let send = bodies.map(|body| json!({"body": body}).to_string()).join("\n");
+    let finalize = json!({"method": "anvil_mine", "params": [100]});
     let printed =
         shell.run(&format!("cd origin; echo '{send}\n{finalize}' | node origin.mjs '{settings}'")).await?;
-    Ok(serde_json::from_str(printed.lines().next().unwrap_or_default())?)
+    let line = |at: usize| printed.lines().nth(at).unwrap_or_default();
+    Ok((serde_json::from_str(line(0))?, serde_json::from_str(line(2))?))
 }
 
 /// The body of a message for the decoder `igra-exit`.

@@ -207,7 +207,7 @@ fn a_member_is_no_longer_awaited_after_the_relayer_has_scanned_its_message() {
     let failing = Member { calls_left: Some(0), ..has([read(END)]) };
     let (before, _) = compared(state, group, &[others.clone(), vec![failing]].concat());
 
-    state.messages.insert(named(&read(END)).id, PendingMessage::new(read(END), Some(END), HexBytes([0; 32])));
+    state.messages.insert(named(&read(END)).id, PendingMessage::new(&read(END).0, HexBytes([0; 32]), 0));
     state.uncompared = Some(END..END + 1);
 
     assert_eq!(before, Comparison::Behind(named(&read(END))));
@@ -297,8 +297,7 @@ fn three_of_four() -> ReportCheck<'static> {
 fn state() -> RelayerState {
     let mut state: RelayerState =
         serde_json::from_str(include_str!("../../../../../releases/formats/0.1-third/relay-1.json")).unwrap();
-    let pending =
-        |nonce| (named(&read(nonce)).id, PendingMessage::new(read(nonce), Some(nonce), HexBytes([0; 32])));
+    let pending = |nonce| (named(&read(nonce)).id, PendingMessage::new(&read(nonce).0, HexBytes([0; 32]), 0));
     (state.uncompared, state.is_new) = (Some(2..END), true);
     state.messages = (2..END).step_by(2).map(pending).collect();
     state

@@ -17,6 +17,7 @@ use axum::{
     response::{IntoResponse, Response},
     routing::{get, post},
 };
+use igra_config::HexBytes;
 use igra_devnet::http_client;
 use igra_ports::free_port;
 use serde_json::{Value, json};
@@ -50,7 +51,7 @@ pub struct Origin {
 }
 
 pub struct Provider {
-    anvil: String,
+    pub anvil: String,
     folder: PathBuf,
     calls: AtomicU64,
     /// The next answer that has logs loses so many of its last ones, as from a node that is behind.
@@ -61,16 +62,19 @@ pub struct Provider {
     pub has_no_archive: AtomicBool,
     /// The node that runs contracts lacks the newest block.
     pub lags: AtomicBool,
+    /// It has the state of only 16 blocks, and lists logs from the last to the first.
+    pub is_minimal: AtomicBool,
 }
 
 impl Origin {
     pub async fn start(world: &World) -> Self {
+        Self::with_token(world, Value::Null).await
+    }
+
+    /// The sender is a HypERC20 with these `decimals`, `scale` and `supply`.
+    pub async fn with_token(world: &World, token: Value) -> Self {
         let (folder, port) = (world.fleet.folder(), free_port().unwrap().port());
-        let packages =
-            fs::read_dir(scripts().join("node_modules/@foundry-rs")).expect("run cargo xtask setup");
-        let anvil =
-            packages.map(|package| package.unwrap().path().join("bin/anvil")).find(|file| file.is_file());
-        let mut anvil = Command::new(anvil.unwrap());
+        let mut anvil = Command::new(foundry("anvil"));
         anvil.args(["--silent", "--port", &port.to_string()]).env("HOME", folder).kill_on_drop(true);
         let (anvil, direct) = (anvil.spawn().unwrap(), format!("http://127.0.0.1:{port}"));
         world
@@ -78,7 +82,7 @@ impl Origin {
             .await;
 
         fs::write(folder.join("origin.mjs"), include_str!("../../../../scripts/origin.mjs")).unwrap();
-        let settings = json!({"url": direct, "domain": DOMAIN, "destination": 7, "recipient": RECIPIENT, "folders": ["v1", "v2", "v3"]});
+        let settings = json!({"url": direct, "domain": DOMAIN, "destination": 7, "recipient": RECIPIENT, "folders": ["v1", "v2", "v3"], "token": token});
         world.shell("mkdir v1 v2 v3").await;
         let mut script = world.command(&format!("exec node origin.mjs '{settings}'"));
         let mut script = script.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().unwrap();
@@ -94,6 +98,7 @@ impl Origin {
             has_no_files: false.into(),
             has_no_archive: false.into(),
             lags: false.into(),
+            is_minimal: false.into(),
         });
         let routes =
             Router::new().route("/secret-key", post(call)).route("/files/{validator}/{name}", get(file));
@@ -109,6 +114,17 @@ impl Origin {
         let text: String = address.bytes().map(|byte| format!("{byte:02x}")).collect();
         let body = format!("0x11{:08x}{sompi:016x}{:040x}{:02x}{text}", 0, 0, address.len());
         self.ask(json!({"body": body, "isForeign": is_foreign})).await.as_str().unwrap().to_owned()
+    }
+
+    /// Burns tokens for the recipient with these 32 bytes. Returns the message's id.
+    pub async fn transfer(&mut self, to: HexBytes<32>, units: u128) -> String {
+        self.ask(json!({"to": to, "units": units.to_string()})).await.as_str().unwrap().to_owned()
+    }
+
+    /// The validators sign the message of the latest transaction, which another program has sent.
+    pub async fn sign_latest(&mut self) {
+        let block = self.call("eth_getBlockByNumber", json!(["latest", false])).await;
+        self.ask(json!({"hash": block["transactions"][0]})).await;
     }
 
     /// A stranger adds the Mailbox's latest message to the tree again, in a block of its own.
@@ -142,11 +158,21 @@ impl Provider {
     }
 }
 
+/// One of Foundry's programs.
+pub fn foundry(name: &str) -> PathBuf {
+    let packages = fs::read_dir(scripts().join("node_modules/@foundry-rs")).expect("run cargo xtask setup");
+    packages
+        .map(|package| package.unwrap().path().join("bin").join(name))
+        .find(|file| file.is_file())
+        .expect(name)
+}
+
 async fn call(State(provider): State<Arc<Provider>>, Json(call): Json<Value>) -> Response {
     if provider.calls.fetch_add(1, Relaxed) % 40 == 9 {
         return (StatusCode::TOO_MANY_REQUESTS, [("retry-after", "1")]).into_response();
     }
-    let block = |end: &str| u64::from_str_radix(&call["params"][0][end].as_str()?[2..], 16).ok();
+    let number = |text: &Value| u64::from_str_radix(text.as_str()?.strip_prefix("0x")?, 16).ok();
+    let block = |end: &str| number(&call["params"][0][end]);
     let blocks = block("toBlock").zip(block("fromBlock")).map(|(to, from)| to + 1 - from);
     let refusal = |why| Json(json!({"jsonrpc": "2.0", "id": 1, "error": {"code": -32005, "message": why}}));
     if blocks > Some(MAX_BLOCKS) {
@@ -156,16 +182,24 @@ async fn call(State(provider): State<Arc<Provider>>, Json(call): Json<Value>) ->
     if call["method"] == "eth_call" && (is_old || call["params"][1] == "0x0") {
         return refusal("missing trie node").into_response();
     }
-    if call["method"] == "eth_call" && provider.lags.load(Relaxed) {
+    let is_minimal = provider.is_minimal.load(Relaxed);
+    if let Some(asked) = number(&call["params"][1]).filter(|_| call["method"] == "eth_call") {
         let head = json!({"jsonrpc": "2.0", "id": 1, "method": "eth_blockNumber", "params": []});
-        let head = provider.pass_on(&head).await;
-        if call["params"][1] == head["result"] {
+        let head = number(&provider.pass_on(&head).await["result"]).unwrap();
+        if provider.lags.load(Relaxed) && asked == head {
             return refusal("header not found").into_response();
+        }
+        if is_minimal && asked + 16 <= head {
+            return refusal("missing trie node").into_response();
         }
     }
     let mut answer = provider.pass_on(&call).await;
-    if let Some(logs) = answer["result"].as_array_mut().filter(|logs| !logs.is_empty()) {
+    let is_scan = call["params"][0]["address"].as_array().is_some_and(|contracts| contracts.len() == 2);
+    if let Some(logs) = answer["result"].as_array_mut().filter(|logs| is_scan && !logs.is_empty()) {
         logs.truncate(logs.len() - provider.loses_logs.swap(0, Relaxed));
+        if is_minimal {
+            logs.reverse();
+        }
     }
     Json(answer).into_response()
 }
