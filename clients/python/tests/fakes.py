@@ -74,7 +74,8 @@ class Member:
         self.requests.append((path, content))
         script = self.scripts.get(path, [error(404, "not_found")])
         response = script.pop(0) if len(script) > 1 else script[0]
-        return Response(response.body, response.status, response.headers | ({"Igra-Member": wanted} if wanted else {}))
+        body = response.body(content) if callable(response.body) else response.body
+        return Response(body, response.status, response.headers | ({"Igra-Member": wanted} if wanted else {}))
 
 
 class GroupTest(TestCase):

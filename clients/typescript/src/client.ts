@@ -4,6 +4,7 @@ import { agreedPage } from "./agreed-feed.js";
 import { agreedPayment, checkedQuorum, membersNeeded } from "./agreement.js";
 import { checkAccount, checkAmount, checkTime } from "./amounts.js";
 import { agreedBalance } from "./balance.js";
+import { LOOKUPS, SUBMISSIONS } from "./batches.js";
 import { sendCancel } from "./cancel.js";
 import { readConnection } from "./connection.js";
 import { OutcomeUnknown, Refused, Unavailable, Voided } from "./errors.js";
@@ -121,7 +122,7 @@ export class Client {
     const hash = requestHash(request);
     const approve = async (key: Approver) => ({ approver: key.name, signature: hex(await key.sign(hash)) });
     const body = { ...request, approvals: await Promise.all(this.#approvers.map(approve)) };
-    const call = { path: "/v1/events", read: (json: Json) => text(json, "event"), body };
+    const call = { path: "/v1/events", read: (json: Json) => text(json, "event"), body, batching: SUBMISSIONS };
     // A dishonest member may drop every request, and a fixed rotation could bring each repetition back to it.
     await this.#members.shuffled().any(call, this.#deadline(options));
     return { event: this.eventKey(id) };
@@ -273,7 +274,7 @@ export class Client {
   }
 
   async #wait(id: string, deadline: Deadline, isDone: (payment: Payment) => boolean): Promise<Payment> {
-    const call = this.#lookup(id);
+    const call = { ...this.#lookup(id), batching: LOOKUPS };
     let [why, code] = ["no member that responded has the request", null as string | null];
     try {
       for await (const _ of deadline.rounds(POLL_INTERVAL_MS)) {

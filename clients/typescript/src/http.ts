@@ -22,6 +22,15 @@ export interface Call<T> {
   read: (json: Json) => T;
   query?: Query;
   body?: object;
+  /** Lets the call share a request with concurrent ones. */
+  batching?: Batching;
+}
+
+/** How calls of one kind share a request. */
+export interface Batching {
+  most: number;
+  /** Its result has the JSON or the Failure of each call, in their order. */
+  merge(calls: Call<unknown>[]): Call<(Json | Failure)[]>;
 }
 
 /** The outcome of one unsuccessful attempt. */
@@ -81,13 +90,8 @@ export class Endpoint {
   async send<T>(call: Call<T>, member: string | null, timeoutMs: number, signal?: AbortSignal) {
     const { status, headers, json } = await this.#exchange(call, member, timeoutMs, signal);
     const responder = headers["igra-member"]?.toString() ?? null;
-    if (status >= 300) throw failure(status, json, headers["retry-after"] ?? "", responder);
-    try {
-      return { result: call.read(json), responder };
-    } catch (error) {
-      if (error instanceof Failure) throw error;
-      throw new Failure(`the response is incomplete, or not from a member: ${(error as Error).message}`);
-    }
+    if (status >= 300) throw failureOf(status, json, headers["retry-after"] ?? "", responder);
+    return { result: readResult(call, json), responder };
   }
 
   async #exchange(call: Call<unknown>, member: string | null, timeoutMs: number, signal?: AbortSignal) {
@@ -132,6 +136,15 @@ export class Endpoint {
   }
 }
 
+export function readResult<T>(call: Call<T>, json: Json): T {
+  try {
+    return call.read(json);
+  } catch (error) {
+    if (error instanceof Failure) throw error;
+    throw new Failure(`the response is incomplete, or not from a member: ${(error as Error).message}`);
+  }
+}
+
 async function content(response: AsyncIterable<Buffer>): Promise<string> {
   const chunks = [];
   let size = 0;
@@ -143,7 +156,8 @@ async function content(response: AsyncIterable<Buffer>): Promise<string> {
   return Buffer.concat(chunks).toString();
 }
 
-function failure(status: number, { code, message, details }: Json, retryAfter: string, member: string | null): Failure {
+export function failureOf(status: number, json: Json, retryAfter = "", member: string | null = null): Failure {
+  const { code, message, details } = json;
   const retryAfterMs = /^[0-9]+$/.test(retryAfter) ? Math.min(+retryAfter, LONGEST_RETRY_AFTER_SECONDS) * 1000 : 0;
   if (typeof code !== "string" || typeof message !== "string") {
     const advice = status < 400 ? "redirects are not followed, so use the final URL" : "not from a member";

@@ -1,6 +1,7 @@
 // Reaches any member of a group, a particular one, or each of them.
 
 import { Poll, type Vote } from "./agreement.js";
+import { Batcher, COPIES } from "./batches.js";
 import { OutcomeUnknown, Refused } from "./errors.js";
 import type { Group } from "./group.js";
 import { type Call, type Endpoint, Failure } from "./http.js";
@@ -32,8 +33,11 @@ class Route {
   hungAt = -AVOIDED_MS;
   /** For a member, or for whichever responds: the end of its Retry-After, and the response that asked for it. */
   readonly resting = new Map<string | null, { until: number; failure: Failure }>();
+  readonly batcher: Batcher;
 
-  constructor(readonly endpoint: Endpoint) {}
+  constructor(readonly endpoint: Endpoint) {
+    this.batcher = new Batcher(endpoint);
+  }
 
   leadsOnlyTo(member: string): boolean {
     return this.members.size === 1 && this.members.has(member);
@@ -229,7 +233,7 @@ export class Members {
     // A member checks the group of a signed request by itself, so a token for payments needs no role `read`.
     if (!route.name && call.path !== "/v1/events") await this.#verify(route, timeoutMs, deadline.signal);
     const waitMs = Number(call.query?.wait ?? 0) * 1_000;
-    const { result, responder } = await route.endpoint.send(call, member, timeoutMs + waitMs, deadline.signal);
+    const { result, responder } = await route.batcher.send(call, member, timeoutMs + waitMs, deadline.signal);
     if (member && responder === member) route.members.add(member);
     // A proxy can strip the header, and any member then serves the request.
     if (member && responder !== member && !route.leadsOnlyTo(member)) {
@@ -245,7 +249,7 @@ export class Members {
   /** Another group's feed would credit deposits that this group never received. */
   async #verify(route: Route, timeoutMs: number, signal?: AbortSignal): Promise<string> {
     const read = (json: Json) => ({ group: text(json, "group"), member: word(json, "member") });
-    const { result } = await route.endpoint.send({ path: "/v1/identity", read }, null, timeoutMs, signal);
+    const { result } = await route.batcher.send({ path: "/v1/identity", read, batching: COPIES }, null, timeoutMs, signal);
     if (result.group !== this.#group.id) {
       const problem = `${route.endpoint.url} does not belong to the group ${this.#group.address}`;
       throw new Failure(`${problem}: correct the URL, or the group's keys`, { status: 400, code: "wrong_group" });

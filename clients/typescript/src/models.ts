@@ -212,7 +212,8 @@ export function parse(content: string): Json {
       // JSON can escape half of a surrogate pair, which nobody could sign, store or print.
       return [name, field].some((it) => typeof it === "string" && /\p{Surrogate}/u.test(it)) ? wrong(name) : field;
     });
-    return isObject(value) ? value : {};
+    // Only the response to a batch of JSON-RPC calls is an array.
+    return isObject(value) ? value : { batch: value };
   } catch {
     return {};
   }

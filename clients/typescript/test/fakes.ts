@@ -82,7 +82,7 @@ export class Member {
     this.requests.push({ path, content });
     const script = this.#scripts.get(path) ?? [];
     const { body, status, headers } = (script.length > 1 ? script.shift() : script[0]) ?? error(404, "not_found");
-    return new Response(body, status, { ...headers, ...(wanted && { "igra-member": wanted }) });
+    return new Response(typeof body === "function" ? body(content) : body, status, { ...headers, ...(wanted && { "igra-member": wanted }) });
   }
 }
 

@@ -10,6 +10,7 @@ from ._agreed_feed import AgreedFeed
 from ._agreement import agreed_payment, checked_quorum, members_needed
 from ._amounts import check_account, check_integer, check_time
 from ._balance import agreed_balance
+from ._batches import LOOKUPS, SUBMISSIONS
 from ._cancel import send_cancel
 from ._connection import read_connection
 from ._errors import OutcomeUnknown, Refused, Unavailable, Voided
@@ -112,7 +113,7 @@ class Client:
         }
         digest = _signing.request_hash(request)
         request["approvals"] = [{"approver": key.name, "signature": key.sign(digest).hex()} for key in self._approvers]
-        call = Call("/v1/events", lambda json: required(json, "event", str), body=request)
+        call = Call("/v1/events", lambda json: required(json, "event", str), body=request, batching=SUBMISSIONS)
         # A dishonest member may drop every request, and a fixed rotation could bring each repetition back to it.
         self._members.shuffled().any(call, Deadline(self._timeout))
         return Receipt(self.event_key(id))
@@ -252,7 +253,7 @@ class Client:
         return _signing.event_key(self.group.network, self._required_source(), id)
 
     def _wait(self, id: str, timeout: float, is_done: Callable[[Payment], bool]) -> Payment:
-        call, deadline = self._lookup(id), Deadline(timeout)
+        call, deadline = dataclasses.replace(self._lookup(id), batching=LOOKUPS), Deadline(timeout)
         why, code = "no member that responded has the request", None
         for _ in deadline.rounds(_POLL_INTERVAL):
             try:

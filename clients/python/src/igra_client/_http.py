@@ -6,11 +6,12 @@ import re
 import socket
 import ssl
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import closing, suppress
 from dataclasses import dataclass, field
 from http.client import HTTPConnection, HTTPException, HTTPResponse, HTTPSConnection
 from threading import Timer
+from typing import Any
 from urllib.parse import urlencode, urlsplit
 
 from ._models import Json
@@ -34,7 +35,17 @@ class Call[T]:
     path: str
     read: Callable[[Json], T]
     query: Query = field(default_factory=dict)
-    body: Json | None = None
+    body: Json | list[Json] | None = None
+    batching: Batching | None = None
+    """Lets the call share a request with concurrent ones."""
+
+
+@dataclass(frozen=True)
+class Batching:
+    """How calls of one kind share a request, whose result has the JSON or the Failure of each call, in their order."""
+
+    most: int
+    merge: Callable[[Sequence[Call[Any]]], Call[list[Json | Failure]]]
 
 
 @dataclass(eq=False)
@@ -90,12 +101,11 @@ class Endpoint:
             json.dumps(content, ensure_ascii=False).encode()
         except (ValueError, RecursionError):
             content = None
+        responder = response.getheader("Igra-Member")
         if response.status >= 300:
-            raise _failure(response, content if isinstance(content, dict) else {})
-        try:
-            return call.read(content), response.getheader("Igra-Member")
-        except TypeError as error:
-            raise Failure(f"the response is incomplete, or not from a member: {error}") from None
+            error = content if isinstance(content, dict) else {}
+            raise failure_of(response.status, error, response.getheader("Retry-After", ""), responder)
+        return read_result(call, content), responder
 
     def _exchange[T](self, call: Call[T], member: str | None, timeout: float) -> tuple[HTTPResponse, bytes]:
         query = urlencode({name: value for name, value in call.query.items() if value is not None})
@@ -155,17 +165,23 @@ def _interrupt(connection: socket.socket) -> None:
         socket.socket.shutdown(connection, socket.SHUT_RDWR)
 
 
-def _failure(response: HTTPResponse, content: Json) -> Failure:
+def read_result[T](call: Call[T], content: Any) -> T:
+    try:
+        return call.read(content)
+    except TypeError as error:
+        raise Failure(f"the response is incomplete, or not from a member: {error}") from None
+
+
+def failure_of(status: int, content: Json, retry_after: str = "", member: str | None = None) -> Failure:
     code, message, details = content.get("code"), content.get("message"), content.get("details")
     if not isinstance(code, str) or not isinstance(message, str):
-        advice = "redirects are not followed, so use the final URL" if response.status < 400 else "not from a member"
-        code, message = None, f"HTTP status {response.status}: {advice}"
-    retry_after = response.getheader("Retry-After", "")
+        advice = "redirects are not followed, so use the final URL" if status < 400 else "not from a member"
+        code, message = None, f"HTTP status {status}: {advice}"
     return Failure(
         f"{message} ({code})" if code else message,
-        response.status,
+        status,
         code,
         details if isinstance(details, dict) else {},
         min(int(retry_after), _LONGEST_RETRY_AFTER) if re.fullmatch("[0-9]{1,9}", retry_after) else 0,
-        response.getheader("Igra-Member"),
+        member,
     )

@@ -7,6 +7,7 @@ from dataclasses import dataclass, field
 from random import SystemRandom
 
 from ._agreement import Poll
+from ._batches import COPIES, Batcher
 from ._errors import OutcomeUnknown, Refused
 from ._group import Group
 from ._http import Call, Endpoint, Failure
@@ -36,6 +37,7 @@ class _Route:
     """A URL, and what is known about it."""
 
     endpoint: Endpoint
+    batcher: Batcher
     members: set[str] = field(default_factory=set)
     name: str | None = None
     """The name that the URL gave when its group was verified."""
@@ -53,7 +55,7 @@ class Members:
         self.needed = needed
         self._quorum = quorum
         self._group = group
-        self._routes = [_Route(endpoint) for endpoint in endpoints]
+        self._routes = [_Route(endpoint, Batcher(endpoint)) for endpoint in endpoints]
         self._request_timeout = request_timeout
         self._size = len(group.public_keys)
         self._may_share_urls = len(endpoints) < self._size
@@ -195,7 +197,7 @@ class Members:
         # A member checks the group of a signed request by itself, so a token for payments needs no role `read`.
         if not route.name and call.path != "/v1/events":
             self._verify(route, timeout)
-        result, responder = route.endpoint.send(call, member, timeout + int(call.query.get("wait") or 0))
+        result, responder = route.batcher.send(call, member, timeout + int(call.query.get("wait") or 0))
         if member and responder == member:
             route.members.add(member)
         # A proxy can strip the header, and any member then serves the request.
@@ -208,8 +210,10 @@ class Members:
 
     def _verify(self, route: _Route, timeout: float) -> str:
         """Another group's feed would credit deposits that this group never received."""
-        identity = Call("/v1/identity", lambda json: (required(json, "group", str), word(json, "member")))
-        (group, member), _ = route.endpoint.send(identity, None, timeout)
+        identity = Call(
+            "/v1/identity", lambda json: (required(json, "group", str), word(json, "member")), batching=COPIES
+        )
+        (group, member), _ = route.batcher.send(identity, None, timeout)
         if group != self._group.id:
             problem = f"{route.endpoint.url} does not belong to the group {self._group.address}"
             raise Failure(f"{problem}: correct the URL, or the group's keys", 400, "wrong_group")
