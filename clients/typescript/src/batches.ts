@@ -13,6 +13,7 @@ const PACE_MS = 125;
 const PACED_FOR_MS = 30_000;
 // A full batch of such requests is below a member's limit of 256 KiB.
 const LONGEST_ITEM = 3_500;
+const NO_TURN = "the member is too slow for the calls that wait for it";
 
 export const SUBMISSIONS: Batching = {
   most: 64,
@@ -54,7 +55,6 @@ interface Sent<T> {
 interface Queued extends PromiseWithResolvers<Sent<Json>> {
   call: Call<unknown>;
   timeoutMs: number;
-  signal?: AbortSignal;
 }
 
 /** An endpoint that batches the calls that have a `batching`. */
@@ -76,7 +76,7 @@ export class Batcher {
 }
 
 class Queue {
-  #waiting: Queued[] = [];
+  readonly #waiting = new Set<Queued>();
   #isDraining = false;
   #alone = 0;
   #limitedAt = -Infinity;
@@ -93,14 +93,23 @@ class Queue {
       return this.#request(call, timeoutMs, signal).finally(() => this.#alone--);
     }
     signal?.throwIfAborted();
-    const queued = { ...Promise.withResolvers<Sent<Json>>(), call, timeoutMs, signal };
-    const abort = () => queued.reject(signal?.reason);
+    const queued = { ...Promise.withResolvers<Sent<Json>>(), call, timeoutMs };
+    const leave = (reason: unknown) => {
+      this.#waiting.delete(queued);
+      queued.reject(reason);
+    };
+    // A slow member must not keep the call from trying another. A call that was sent waits for its response.
+    const expire = () => this.#waiting.has(queued) && leave(new Failure(NO_TURN, { wasSent: false, timedOut: true }));
+    const [timer, abort] = [setTimeout(expire, timeoutMs), () => leave(signal?.reason)];
     // A signal of its own, because Node.js warns of more than ten listeners on one.
     const own = signal && AbortSignal.any([signal]);
     own?.addEventListener("abort", abort);
-    this.#waiting.push(queued);
+    this.#waiting.add(queued);
     if (!this.#isDraining) void this.#drain();
-    const { result, responder } = await queued.promise.finally(() => own?.removeEventListener("abort", abort));
+    const { result, responder } = await queued.promise.finally(() => {
+      clearTimeout(timer);
+      own?.removeEventListener("abort", abort);
+    });
     return { result: readResult(call, result), responder };
   }
 
@@ -112,11 +121,16 @@ class Queue {
     this.#isDraining = true;
     // Calls that begin in the same turn of the event loop join the first batch.
     await sleep(0);
-    while (this.#waiting.length > 0) {
-      const batch = this.#waiting.splice(0, this.batching.most).filter(({ signal }) => !signal?.aborted);
-      await Promise.all([this.#sendBatch(batch), sleep(this.#isPaced ? PACE_MS : 0)]);
+    while (this.#waiting.size > 0) {
+      await Promise.all([this.#sendBatch(this.#take(this.batching.most)), sleep(this.#isPaced ? PACE_MS : 0)]);
     }
     this.#isDraining = false;
+  }
+
+  #take(most: number): Queued[] {
+    const taken = this.#waiting.values().take(most).toArray();
+    taken.forEach((queued) => this.#waiting.delete(queued));
+    return taken;
   }
 
   async #sendBatch(batch: Queued[]): Promise<void> {
@@ -137,7 +151,7 @@ class Queue {
       batch.forEach(({ reject }) => reject(copy({})));
       // The calls behind the batch would fail in the same way, after waiting for each other.
       if (batch.length > 1 || !(error instanceof Failure && error.code)) {
-        this.#waiting.splice(0).forEach(({ reject }) => reject(copy({ wasSent: false })));
+        this.#take(Infinity).forEach(({ reject }) => reject(copy({ wasSent: false })));
       }
     }
   }
@@ -156,5 +170,7 @@ class Queue {
 function outcome({ result, error }: Json): Json | Failure {
   if (isObject(result)) return result;
   const data = isObject(error) && isObject(error.data) ? { message: error.message, ...error.data } : ({} as Json);
-  return typeof data.status === "number" ? failureOf(data.status, data) : new Failure("the response to a batch omits the call");
+  if (typeof data.status !== "number") return new Failure("the response to a batch omits the call");
+  // A call in a batch has no Retry-After.
+  return failureOf(data.status, data, data.status === 503 ? "1" : "");
 }

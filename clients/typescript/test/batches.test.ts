@@ -78,3 +78,13 @@ test("an abort ends the calls that wait for a batch", async (t) => {
 
   assert.deepEqual(new Set(seen), new Set(["TimeoutError"]));
 });
+
+test("calls that wait behind a hanging member move on within their own timeout", async (t) => {
+  const { beta, urls, hanging, client } = await startGroup(t);
+  beta.on("/v1/events", { event: "e" });
+  beta.on("/rpc", replies(() => ({ result: { event: "e" } })));
+
+  const seen = await outcomes(client([hanging, urls[1] as string], { requestTimeoutMs: SHORT }));
+
+  assert.deepEqual(new Set(seen), new Set(["accepted"]));
+});

@@ -7,7 +7,7 @@ import json
 import math
 import time
 from collections.abc import Sequence
-from concurrent.futures import Future
+from concurrent.futures import Future, wait
 from dataclasses import dataclass, field, replace
 from threading import Lock, Thread
 from typing import Any
@@ -65,7 +65,7 @@ class Batcher:
         return self._queues.setdefault((call.batching, member), new).send(call, timeout)
 
 
-@dataclass(frozen=True)
+@dataclass(frozen=True, eq=False)
 class _Queued:
     call: Call[Any]
     timeout: float
@@ -86,6 +86,9 @@ class _Queue:
     def send[T](self, call: Call[T], timeout: float) -> tuple[T, str | None]:
         queued = self._enqueue(call, timeout)
         if queued:
+            # A slow member must not keep the call from trying another. A call that was sent waits for its response.
+            if not wait([queued.outcome], timeout).done and self._leave(queued):
+                raise Failure("the member is too slow for the calls that wait for it", was_sent=False, timed_out=True)
             content, responder = queued.outcome.result()
             return read_result(call, content), responder
         try:
@@ -105,6 +108,13 @@ class _Queue:
                 self.is_draining = True
             self.waiting.append(_Queued(call, timeout))
             return self.waiting[-1]
+
+    def _leave(self, queued: _Queued) -> bool:
+        with self.lock:
+            is_waiting = queued in self.waiting
+            if is_waiting:
+                self.waiting.remove(queued)
+            return is_waiting
 
     def _is_paced(self) -> bool:
         return time.monotonic() < self.limited_at + _PACED_FOR
@@ -160,5 +170,6 @@ def _outcome(reply: Json) -> Json | Failure:
         case {"result": dict(result)}:
             return result
         case {"error": {"message": str(message), "data": {"status": int(status)} as data}}:
-            return failure_of(status, {"message": message, **data})
+            # A call in a batch has no Retry-After.
+            return failure_of(status, {"message": message, **data}, "1" if status == 503 else "")
     return Failure("the response to a batch omits the call")
