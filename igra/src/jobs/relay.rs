@@ -233,7 +233,7 @@ impl Relayer {
 
     async fn read_token(&mut self) -> Result<()> {
         if self.next_token_read.is_due() && self.members.decimals().next().is_some() {
-            self.token = Token::read(&mut self.scanner.origin, self.state.route.sender, self.token).await?;
+            self.token = Token::read(&mut self.scanner.origin, &mut self.state).await?;
             if self.next_token_read.done.replace(Instant::now()).is_none() && self.token.is_none() {
                 Progress::new()
                     .warn("the sender shows no token, so the relayer cannot check the policy's decimals");

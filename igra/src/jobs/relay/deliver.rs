@@ -25,7 +25,7 @@ use super::{
     members::{Ask, MemberClients},
     monitoring::RelayerMonitor,
     outcome::{DeliveryOutcome, update_remarks, without_payment},
-    state::{End, PendingMessage, RelayerState, Waits},
+    state::{End, PendingMessage, RelayerState, Remark, Waits},
     takeover,
 };
 use crate::{
@@ -164,6 +164,7 @@ impl Deliveries {
             let outcome =
                 DeliveryOutcome::without_delivery(known.of(&id), sources.of(&id), message.nonce, round.trust)
                     .or_else(|| without_payment(state.transfer(pending)?, round.has_checked_decimals))
+                    .or_else(|| stays_refused(pending))
                     .or_else(|| round.unfound.map(|unfound| behind(unfound, pending)))
                     .or_else(|| round.hold(pending, state));
             match outcome {
@@ -307,6 +308,12 @@ impl Proofs {
         }
         Self { id: leaf.id, signed, by_member, member_outcomes }
     }
+}
+
+/// The members forget a script address that leaves their policy, and would then pay its hash as a key.
+fn stays_refused(pending: &PendingMessage) -> Option<DeliveryOutcome> {
+    let is_invalid = pending.remarks.contains(&Remark::InvalidRecipient);
+    is_invalid.then(|| DeliveryOutcome::Waits(Waits::Unpayable, pending.why.clone()))
 }
 
 /// The outcome while the group has an unfound message. A state that the group has reported stays, so no alert flaps.

@@ -92,7 +92,8 @@ impl MessageReport {
     fn pending(id: HexBytes<32>, pending: &PendingMessage, state: &RelayerState) -> Self {
         let (report, nonce) = (Self::waiting(id, pending, state), pending.nonce().unwrap_or_default());
         let by_hand = format!(
-            "run `igra cancel {id} --key --reason TEXT`, wait until it is void, and pay the user by hand"
+            "run `igra cancel {id} --key --reason TEXT`, and wait until it is void. Then pay the user by hand, unless a \
+             person or an earlier wallet has done so"
         );
         let next = match pending.waits {
             None => None,
@@ -102,15 +103,10 @@ impl MessageReport {
                     _ if pending.remarks.contains(&Remark::Cancelled) => {
                         format!("Wait until it is void. {IF_CANCELLED}")
                     }
-                    _ if pending.may_be_paid_by_hand => {
-                        format!(
-                            "Find out whether it was paid by hand. If so, only cancel it. If not, {by_hand}"
-                        )
-                    }
                     Some(_) => format!("If no change of the policy allows the payment, {by_hand}"),
-                    None => format!(
-                        "Ask the sender of the origin transaction for a Kaspa address. Then {by_hand}"
-                    ),
+                    None => {
+                        format!("Ask the sender of the origin transaction for a Kaspa address, {by_hand}")
+                    }
                 };
                 return Self { state: Verdict::Refused, next: Some(next), ..report };
             }

@@ -59,9 +59,7 @@ impl DeliveryOutcome {
     pub fn of_refusal(refused: &Refusal) -> Self {
         let why = format!("{} ({})", quoted(&refused.message), quoted(&refused.code));
         let is_malformed =
-            [VerifyCode::UndecodableBody, VerifyCode::InvalidRecipient, VerifyCode::AmountZero]
-                .into_iter()
-                .any(|code| refused.is(code));
+            [VerifyCode::UndecodableBody, VerifyCode::AmountZero].into_iter().any(|code| refused.is(code));
         if refused.is(ErrorCode::PaymentUnknown) {
             PAID
         } else if refused.is(VerifyCode::TooFewSignatures) {
@@ -162,7 +160,7 @@ mod tests {
     fn a_refusal_that_a_policy_can_lift_neither_ends_a_message_nor_lets_it_be_dismissed() {
         assert_eq!(refused("payment_unknown", ""), PAID);
         assert!(matches!(refused("cancelled", ""), DeliveryOutcome::Hopeless(_)));
-        for code in ["amount_above_max", "nonce_too_low"] {
+        for code in ["amount_above_max", "nonce_too_low", "invalid_recipient"] {
             assert!(matches!(refused(code, ""), DeliveryOutcome::Waits(Waits::Unpayable, _)));
         }
     }

@@ -82,6 +82,9 @@ pub struct RelayerState {
     /// How the members read the messages.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub body_format: Option<BodyFormat>,
+    /// How many getters of the token have ever responded in one reading.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub token_getters: Option<u8>,
     /// The messages in blocks that are not deep enough yet.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub upcoming: BTreeMap<HexBytes<32>, PendingMessage>,
@@ -256,6 +259,7 @@ impl StateFile {
             messages: BTreeMap::new(),
             rounds_since: None,
             body_format: None,
+            token_getters: None,
             upcoming: BTreeMap::new(),
             ended: BTreeMap::new(),
         };

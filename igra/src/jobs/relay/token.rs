@@ -7,7 +7,7 @@ use anyhow::{Context, Result, ensure};
 use igra_config::HexBytes;
 use igra_group::{SOMPI_PER_KAS, Sompi};
 
-use super::origin::Origin;
+use super::{origin::Origin, state::RelayerState};
 
 // The selectors of the getters with these names. Older routers have `scale()`, or no scale and no `token()`.
 const TOKEN: &str = "0xfc0c546a";
@@ -46,19 +46,17 @@ pub enum WrongDecimals {
 impl Token {
     /// `None` if the sender is some other contract that sends token messages.
     ///
-    /// A node's failure can look like a missing getter, so a token must keep the getters that it had `before`.
-    pub async fn read(
-        origin: &mut Origin,
-        sender: HexBytes<32>,
-        before: Option<Self>,
-    ) -> Result<Option<Self>> {
-        let token = Self::of_router(origin, address(sender.0))
-            .await
-            .context("could not read the token of --sender")?;
+    /// A node's failure can look like a missing getter, so a token must keep the getters that it has shown.
+    pub async fn read(origin: &mut Origin, state: &mut RelayerState) -> Result<Option<Self>> {
+        let token = Self::of_router(origin, address(state.route.sender.0)).await;
+        let token = token.context("could not read the token of --sender")?;
+        let getters = token.map(|it| it.getters);
         ensure!(
-            token.map(|it| it.getters) >= before.map(|it| it.getters),
-            "the token of --sender no longer shows its decimals or its scale. If its contract has changed, restart the relayer"
+            getters >= state.token_getters,
+            "the token of --sender no longer shows its decimals or its scale. If its contract has changed, start \
+             with a new state file"
         );
+        state.token_getters = getters;
         Ok(token)
     }
 

@@ -192,6 +192,7 @@ impl Liar {
             (Lie::Invents, "proof") => refusal(404, "unknown_event", String::new()),
             (Lie::Forges | Lie::PosesAsOld, "taken") => result(json!({
                 "more": false, "messages": [self.forge(&call["params"])], "member": "alpha", "membersNeeded": 2,
+                "liarsTolerated": 0,
             })),
             (Lie::Forges, "proof") => {
                 number();
