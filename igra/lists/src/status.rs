@@ -27,7 +27,7 @@ const FILLED: &str = "(filled)";
 const HEADERS: &str =
     "status state approval decision estado statut stato durum zahlungsstatus статус 状态 状態 상태";
 /// "Approval date" has no status.
-const DETAIL_WORDS: &str = "date time id by";
+const DETAIL_WORDS: &str = "date time id by level";
 /// A header of only these words is exempt from `has_kinds`. Omitting a word only stops more lists, but adding one can let
 /// a line be paid that is not due.
 const DESCRIBING_WORDS: &str = "name first last department dept team division office branch site location city country \

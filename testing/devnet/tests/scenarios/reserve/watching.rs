@@ -105,7 +105,9 @@ async fn a_refill_that_a_reorganisation_moves_to_another_block_counts_once() {
     world.node.reorg(depth as usize, &[]).await.unwrap();
 
     has_seen(&world, 0, "unneeded_refill").await;
-    assert!(world.accepting_block(&refill).await.is_some_and(|block| block != first.block));
+    let has_moved =
+        async || world.accepting_block(&refill).await.filter(|it| *it != first.block).ok_or_else(String::new);
+    world.eventually(has_moved).await;
     world.stop().await;
 }
 
