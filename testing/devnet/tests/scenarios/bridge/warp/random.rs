@@ -103,7 +103,7 @@ impl Transfer {
         match self.sompi {
             0 => None,
             _ if self.address.is_none() => Some("invalid_recipient"),
-            ..SOMPI_PER_KAS => Some("amount_below_min"),
+            1..SOMPI_PER_KAS => Some("amount_below_min"),
             sompi => (sompi > MAX_KAS * SOMPI_PER_KAS).then_some("amount_above_max"),
         }
     }
