@@ -27,6 +27,9 @@ use crate::{
 /// How long an interrupted program may take to end before it is killed.
 const GRACE: Duration = Duration::from_secs(30);
 
+/// How long to wait until killed programs are gone. In a container without an init process, they stay as zombies.
+const REAPING: Duration = Duration::from_secs(5);
+
 /// A test program may get the names of hundreds of tests.
 const MAX_SHOWN_WORDS: usize = 16;
 
@@ -221,7 +224,7 @@ fn follow(child: &mut Child, mut tick: impl FnMut(Duration)) -> Result<ExitStatu
     }
 }
 
-/// Asks the child's whole process group to stop, waits, and then kills it.
+/// Asks the child's whole process group to stop, kills it after a while, and waits until it is gone.
 fn end(child: &mut Child) {
     let asked = Instant::now();
     signals::send_to_group(child.id(), Signal::INT);
@@ -233,6 +236,11 @@ fn end(child: &mut Child) {
     }
     signals::send_to_group(child.id(), Signal::KILL);
     let _reaped = child.wait();
+    // The kernel needs a moment to end the child's own children.
+    let killed = Instant::now();
+    while signals::group_exists(child.id()) && killed.elapsed() < REAPING {
+        std::thread::sleep(Duration::from_millis(20));
+    }
 }
 
 /// The text that was added since the last call. A character that is only half written may be lost.

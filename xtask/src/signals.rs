@@ -37,6 +37,11 @@ pub fn send_to_group(group: u32, signal: Signal) {
     let _gone = other_than_init(group).map(|group| process::kill_process_group(group, signal));
 }
 
+/// Whether a group still has a process.
+pub fn group_exists(group: u32) -> bool {
+    other_than_init(group).is_some_and(|group| process::test_kill_process_group(group).is_ok())
+}
+
 /// Sends a signal to one process. It is not an error if the process is gone already.
 pub fn send_to_process(pid: u32, signal: Signal) {
     let _gone = other_than_init(pid).map(|pid| process::kill_process(pid, signal));

@@ -11,7 +11,6 @@ use std::{
 
 use axum::http::Method;
 use base64::{Engine, prelude::BASE64_STANDARD};
-use rustix::process::{Pid, Signal, kill_process_group};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 use tokio::{net::TcpStream, time::sleep};
@@ -31,6 +30,9 @@ const ARGUMENTS: [&str; 9] = [
     "--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1",
 ];
 
+/// Runs a program, and kills its process group with the browser when the test closes the pipe, also by dying of Ctrl-C.
+const UNTIL_INPUT_ENDS: &str = r#"exec 3<&0; { read -r _ <&3; kill -KILL 0; } & exec "$0" "$@""#;
+
 /// Keys for [`Browser::press`].
 pub(super) const TAB: char = '\u{e004}';
 pub(super) const ENTER: char = '\u{e007}';
@@ -46,10 +48,10 @@ impl Browser {
     pub(super) async fn start() -> Self {
         let (chromium, profile) = (on_path("chromium"), tempfile::tempdir().unwrap());
         let address = igra_ports::free_port().unwrap();
-        let mut command = Command::new(on_path("chromedriver"));
+        let mut command = Command::new("sh");
+        command.args(["-c", UNTIL_INPUT_ENDS]).arg(on_path("chromedriver"));
         command.arg(format!("--port={}", address.port())).stdout(Stdio::null()).stderr(Stdio::null());
-        // The browser is in the same process group, and ends with it.
-        let driver = command.process_group(0).spawn().unwrap();
+        let driver = command.stdin(Stdio::piped()).process_group(0).spawn().unwrap();
         let mut browser = Self { driver, address, session: String::new(), profile };
         while TcpStream::connect(address).await.is_err() {
             assert_eq!(browser.driver.try_wait().unwrap(), None, "chromedriver has ended");
@@ -121,8 +123,7 @@ impl Browser {
 
 impl Drop for Browser {
     fn drop(&mut self) {
-        let group = Pid::from_child(&self.driver);
-        let _ = kill_process_group(group, Signal::KILL);
+        drop(self.driver.stdin.take());
         let _ = self.driver.wait();
     }
 }

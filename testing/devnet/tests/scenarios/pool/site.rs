@@ -14,7 +14,7 @@ use nix::{
     unistd::Pid,
 };
 use serde_json::json;
-use tokio::process::Child;
+use tokio::process::{Child, ChildStdin};
 
 use super::postgres::Postgres;
 use crate::{
@@ -42,7 +42,13 @@ pub struct Site {
 }
 
 /// One run of the scheduled command.
-pub struct Run(Child);
+pub struct Run {
+    script: Child,
+    _input: ChildStdin,
+}
+
+/// Kills the script's process group when the test closes the pipe, also by dying of Ctrl-C.
+const UNTIL_INPUT_ENDS: &str = "exec 3<&0 </dev/null; { read -r _ <&3 || kill -KILL 0; } &";
 
 impl Site {
     /// The group has no funds yet, and the miners have no balances.
@@ -84,8 +90,10 @@ impl Site {
 
     /// Starts the guide's command in a process group of its own, as a scheduler does.
     pub fn schedule(&self) -> Run {
-        let line = format!("{} {}", self.shell, commands(GUIDE, "4. Schedule the payout"));
-        Run(self.world.command(&line).stdin(Stdio::null()).process_group(0).spawn().unwrap())
+        let line =
+            format!("{UNTIL_INPUT_ENDS}\n{} {}", self.shell, commands(GUIDE, "4. Schedule the payout"));
+        let mut script = self.world.command(&line).stdin(Stdio::piped()).process_group(0).spawn().unwrap();
+        Run { _input: script.stdin.take().unwrap(), script }
     }
 
     /// Saves the database as `backup.sql`, or the part that these flags of `pg_dump` select.
@@ -160,14 +168,14 @@ impl Site {
 
 impl Run {
     pub async fn succeeds(mut self) -> bool {
-        self.0.wait().await.unwrap().success()
+        self.script.wait().await.unwrap().success()
     }
 
     /// Sends SIGKILL to the script and to the programs that it has started. It must not have ended by itself.
     pub async fn kill(mut self) {
-        assert_eq!(self.0.try_wait().unwrap(), None);
-        killpg(Pid::from_raw(self.0.id().unwrap().try_into().unwrap()), Signal::SIGKILL).unwrap();
-        self.0.wait().await.unwrap();
+        assert_eq!(self.script.try_wait().unwrap(), None);
+        killpg(Pid::from_raw(self.script.id().unwrap().try_into().unwrap()), Signal::SIGKILL).unwrap();
+        self.script.wait().await.unwrap();
     }
 }
 
