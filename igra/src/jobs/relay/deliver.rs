@@ -96,6 +96,9 @@ impl Deliveries {
         for (id, outcome) in outcomes {
             self.note(id, outcome, state, monitor);
         }
+        for id in state.excess() {
+            self.end(id, End::Dropped, state, monitor);
+        }
         ensure!(
             is_complete,
             "no member accepts messages: {}",

@@ -135,6 +135,10 @@ impl MessageReport {
         let (why, next) = match end {
             End::Paid => ("the payment is final", None),
             End::Zero => ("the amount is less than one sompi", None),
+            End::Dropped => (
+                "the group has rejected it, and the relayer retries only the 10 000 largest such messages",
+                Some("Once the policy allows the payment, start the relayer with a new state file"),
+            ),
             End::Cancelled => ("the message is void", Some(IF_CANCELLED)),
             End::NonceTooLow => ("its nonce is below the policy's firstNonce", Some(IF_OLD)),
             End::Dismissed => {

@@ -175,11 +175,11 @@ impl RelayerMonitor {
     }
 
     pub fn show_funds(&self, state: &RelayerState, supply: Option<Sompi>, backing: Option<Sompi>) {
-        let (mut unpaid, mut unpayable) = (0_u64, 0_u64);
+        let [mut unpaid, mut unpayable] = [state.dropped_sompi.unwrap_or(Sompi::ZERO).0; 2];
         let is_paid =
             |it: &PendingMessage| it.waits == Some(Waits::Finality) || it.remarks.contains(&Remark::Accepted);
         for message in state.messages.values().filter(|it| !is_paid(it)) {
-            let amount = state.transfer(message).map_or(0, |transfer| transfer.amount.0);
+            let amount = state.amount(message).0;
             unpaid = unpaid.saturating_add(amount);
             if message.waits == Some(Waits::Unpayable) && !message.remarks.contains(&Remark::Cancelled) {
                 unpayable = unpayable.saturating_add(amount);

@@ -15,6 +15,7 @@ use igra_events::{
     hyperlane::{BodyFormat, Message, Numbered},
     transfer::Transfer,
 };
+use igra_group::Sompi;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 use tokio::sync::watch;
@@ -25,6 +26,8 @@ use crate::terminal::now;
 const FORMAT: u32 = 1;
 /// The state remembers this many ended messages for each reason, so that a flood of one kind displaces no other.
 const MAX_ENDED: usize = 1_000;
+/// Anybody can send unpayable messages. Without a limit, a flood would use up the relayer's memory.
+const MAX_UNPAYABLE: usize = 10_000;
 
 /// Selects the messages that a relayer delivers.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -91,6 +94,9 @@ pub struct RelayerState {
     /// The latest messages that ended unpaid. The members know nothing of these, or only their ids.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub ended: BTreeMap<End, VecDeque<PendingMessage>>,
+    /// The sum of the messages that ended as [`End::Dropped`]. They are still burned and unpaid.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub dropped_sompi: Option<Sompi>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -140,6 +146,8 @@ pub enum End {
     NonceTooLow,
     /// The amount is less than one sompi.
     Zero,
+    /// The group rejects the message, and the state is full of larger ones that it rejects too.
+    Dropped,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -183,8 +191,26 @@ impl RelayerState {
         pending.transfer(self.body_format?)
     }
 
+    /// The smallest unpayable messages, as far as there are too many.
+    pub fn excess(&self) -> Vec<HexBytes<32>> {
+        let unpayable = self.messages.iter().filter(|(_, it)| it.waits == Some(Waits::Unpayable));
+        let mut unpayable = Vec::from_iter(unpayable);
+        let Some(excess @ 1..) = unpayable.len().checked_sub(MAX_UNPAYABLE) else { return Vec::new() };
+        unpayable.sort_by_cached_key(|(_, it)| self.amount(it));
+        unpayable[..excess].iter().map(|(id, _)| **id).collect()
+    }
+
+    /// What the sender has burned, or 0 if the body cannot be read.
+    pub fn amount(&self, pending: &PendingMessage) -> Sompi {
+        self.transfer(pending).map_or(Sompi::ZERO, |transfer| transfer.amount)
+    }
+
     pub fn end(&mut self, id: HexBytes<32>, end: End) {
         if let Some(message) = self.messages.remove(&id).filter(|_| end != End::Paid) {
+            if end == End::Dropped {
+                let sum = self.dropped_sompi.unwrap_or(Sompi::ZERO).0.saturating_add(self.amount(&message).0);
+                self.dropped_sompi = Some(Sompi(sum));
+            }
             let ended = self.ended.entry(end).or_default();
             ended.push_front(message);
             ended.truncate(MAX_ENDED);
@@ -262,6 +288,7 @@ impl StateFile {
             token_getters: None,
             upcoming: BTreeMap::new(),
             ended: BTreeMap::new(),
+            dropped_sompi: None,
         };
         let state = saved.clone().unwrap_or_else(new);
         ensure!(
@@ -324,6 +351,27 @@ mod tests {
 
             assert_eq!(json!(state), written.parse::<serde_json::Value>().unwrap());
         }
+    }
+
+    #[test]
+    fn a_flood_of_unpayable_messages_drops_the_smallest_and_keeps_their_sum() {
+        let warp = include_str!("../../../../releases/formats/0.5/relay-1-warp.json");
+        let mut state: RelayerState = serde_json::from_str(warp).unwrap();
+        state.messages.clear();
+        let mut send = |sompi: u64, waits| {
+            let units = u128::from(sompi) * 10u128.pow(10);
+            let bytes = [&[3][..], &[0; 76], &[7; 32], &[0; 16], &units.to_be_bytes()].concat();
+            let new =
+                PendingMessage { waits: Some(waits), ..PendingMessage::new(&bytes, HexBytes([0; 32]), 0) };
+            state.messages.insert(Message::parse(&bytes).unwrap().id, new);
+        };
+        send(1, Waits::Payment);
+        (2..10_005).for_each(|sompi| send(sompi, Waits::Unpayable));
+
+        state.excess().into_iter().for_each(|id| state.end(id, End::Dropped));
+
+        assert_eq!((state.messages.len(), state.dropped_sompi), (10_001, Some(Sompi(2 + 3 + 4))));
+        assert_eq!(state.excess(), []);
     }
 
     #[test]
