@@ -4,7 +4,11 @@ use std::time::Duration;
 
 use anyhow::{Context, Result, bail};
 use clap::Args;
-use igra_api::{Client, client::Url, routes::Route};
+use igra_api::{
+    CheckStatus, Client,
+    client::Url,
+    routes::{self, Route},
+};
 use igra_crds::role::Role;
 use igra_tx::EventKey;
 use tokio::time::timeout;
@@ -49,6 +53,7 @@ impl Why {
         let key = self.which.as_key().filter(|_| self.which.source.is_none());
         let asked = async { Some(look_up(self.relayer(members.in_cluster.as_ref())?, key?).await) };
         let (found, lookup) = tokio::join!(self.which.find(network, signers), asked);
+        let has_relayer = lookup.is_some();
         let lookup = lookup.and_then(|it| it.inspect_err(|error| Progress::new().warn(in_words(error))).ok());
         let message = lookup.as_ref().and_then(|lookup| lookup.message.clone());
         let mut payment = match (found, key) {
@@ -56,7 +61,7 @@ impl Why {
                 Payment::ask(key, None, signers).await
             }
             (Err(error), Some(_)) if error.is::<Unknown>() => {
-                bail!("{}\n{}", in_words(&error), if_message(lookup.as_ref()))
+                bail!("{}\n{}", in_words(&error), if_message(lookup.as_ref(), has_relayer))
             }
             (found, _) => found?,
         };
@@ -76,20 +81,30 @@ impl Why {
 
 async fn look_up(mut relayer: Client, id: EventKey) -> Result<Lookup> {
     let route = Route::untyped(Default::default(), &format!("{MESSAGES}/{id}"));
-    let lookup =
-        timeout(RELAYER_TIMEOUT, relayer.call(route, &())).await.context("the relayer does not respond")?;
-    lookup.context("could not ask the relayer")
+    let ask = async {
+        let (lookup, health) = (relayer.call(route, &()).await?, relayer.call(routes::HEALTH, &()).await?);
+        for check in health.checks.iter().filter(|check| check.status == CheckStatus::Fail) {
+            Progress::new().warn(format!("the relayer is not ready: {}", check.message));
+        }
+        anyhow::Ok(lookup)
+    };
+    timeout(RELAYER_TIMEOUT, ask)
+        .await
+        .context("the relayer does not respond")?
+        .context("could not ask the relayer")
 }
 
 /// The advice for 64 hex digits that nobody knows.
-fn if_message(lookup: Option<&Lookup>) -> String {
-    match lookup.and_then(|lookup| lookup.next_block) {
-        Some(block) => format!(
-            "The relayer has no such message either, in the confirmed blocks before {block}. The message may be newer, or \
-             may have left the relayer's list unpaid long ago. Or this is the hash of a transaction, and not a message id"
+fn if_message(lookup: Option<&Lookup>, has_relayer: bool) -> String {
+    const ONLY: &str = "Only a relayer knows a bridge message that no member has accepted";
+    match lookup {
+        Some(Lookup { first_block, next_block: Some(end), .. }) => format!(
+            "The relayer has no such message either, in the confirmed blocks {}before {end}. The message may be outside \
+             these blocks, or may have left the relayer's list unpaid long ago. Or this is the hash of a transaction, \
+             and not a message id",
+            first_block.map(|first| format!("from {first} and ")).unwrap_or_default()
         ),
-        None => {
-            "Only a relayer knows a bridge message that no member has accepted: pass --relayer URL".to_owned()
-        }
+        _ if has_relayer => format!("{ONLY}. On Kubernetes, `igra status` says why the relayer is not ready"),
+        _ => format!("{ONLY}: pass --relayer URL"),
     }
 }

@@ -234,10 +234,9 @@ impl Relayer {
     async fn read_token(&mut self) -> Result<()> {
         if self.next_token_read.is_due() && self.members.decimals().next().is_some() {
             self.token = Token::read(&mut self.scanner.origin, &mut self.state).await?;
-            if self.next_token_read.done.replace(Instant::now()).is_none() && self.token.is_none() {
-                Progress::new()
-                    .warn("the sender shows no token, so the relayer cannot check the policy's decimals");
-            }
+            self.next_token_read.take();
+            let no_token = "the source's sender shows no token: check that it is the token's address";
+            self.monitor.note(RelayerProblem::Token, self.token.is_none().then(|| no_token.to_owned()));
         }
         Ok(())
     }

@@ -17,6 +17,7 @@ pub const MESSAGES: &str = "/messages";
 pub struct Lookup {
     /// `None` if the relayer has not found the message, or the message is paid.
     pub message: Option<MessageReport>,
+    pub first_block: Option<u64>,
     pub next_block: Option<u64>,
 }
 
@@ -35,6 +36,8 @@ pub struct MessageReport {
     /// The transaction on the origin chain that sent the message.
     pub transaction: HexBytes<32>,
     pub found: u64,
+    /// Whether the relayer waits for a person to confirm that the message is unpaid.
+    pub held: bool,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]

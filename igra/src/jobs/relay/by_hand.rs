@@ -99,9 +99,12 @@ impl ByHand {
             .filter(|it| it.waits == Some(Waits::Confirmation) && self.holds(it, state));
         let nonces = BTreeSet::from_iter(held.filter_map(PendingMessage::nonce));
         let (first, last) = (nonces.first()?, nonces.last()?);
+        let ignored = self.release.filter(|it| Some(it.stamp) != state.rounds_since);
+        let ignored = ignored.map(|code| format!("the code {code} is not that of this state file, and "));
         Some(format!(
-            "somebody may have paid the messages with the nonces {first} to {last} ({} in all) by hand, because an \
+            "{}somebody may have paid the messages with the nonces {first} to {last} ({} in all) by hand, because an \
              earlier relayer may have listed them as unpayable. {}",
+            ignored.unwrap_or_default(),
             nonces.len(),
             advice(*last, state)
         ))
@@ -111,7 +114,8 @@ impl ByHand {
 pub fn advice(up_to: u32, state: &RelayerState) -> String {
     let release = Release { up_to, stamp: state.rounds_since.unwrap_or_default() };
     format!(
-        "Cancel each held message that was paid by hand. Then release those up to the nonce {up_to} with --release \
+        "Cancel each held message that was paid by hand, before any change of the policy lets the members pay their own \
+         copy of it. Then release those up to the nonce {up_to} with --release \
          {release} as a flag of the relayer, or on Kubernetes of `igra access companion relayer`"
     )
 }
@@ -188,6 +192,11 @@ mod tests {
 
         assert_eq!(after("1-10000"), [0, 2]);
         assert_eq!(after("1-9999"), [0, 1, 2]);
+        let mut state = state.clone();
+        state.messages.values_mut().for_each(|it| it.waits = Some(Waits::Confirmation));
+        assert!(
+            ByHand::new("1-9999".parse().ok(), Vec::new()).problem(&state).unwrap().contains("code 1-9999")
+        );
     }
 
     fn held(by_hand: &ByHand, state: &RelayerState) -> Vec<u32> {

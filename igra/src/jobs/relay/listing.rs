@@ -24,12 +24,15 @@ const IF_CANCELLED: &str = "Read why it was cancelled before you pay the user by
     or paid by hand already";
 const IF_OLD: &str = "An earlier wallet, or this group before it lost its history, has probably paid it. If it is unpaid, \
     cancel it and wait until it is void before you pay the user by hand";
+const IF_DROPPED: &str = "Cancel it, and wait until it is void before you pay the user by hand. To retry all such messages \
+    instead, see \"Start with a new state file\" in docs/guides/run-a-bridge.md";
 
 pub fn routes(saved: watch::Receiver<Option<RelayerState>>) -> Router {
     let look_up = async move |extract::Path(id): extract::Path<HexBytes<32>>| {
         let state = saved.borrow();
         let message = state.as_ref().and_then(|state| MessageReport::find(id, state));
-        Json(Lookup { message, next_block: state.as_ref().map(|state| state.next_block) })
+        let (first_block, next_block) = state.as_ref().map(|it| (it.first_block, it.next_block)).unzip();
+        Json(Lookup { message, first_block: first_block.flatten(), next_block })
     };
     Router::new().route(&format!("{MESSAGES}/{{id}}"), get(look_up))
 }
@@ -137,7 +140,7 @@ impl MessageReport {
             End::Zero => ("the amount is less than one sompi", None),
             End::Dropped => (
                 "the group has rejected it, and the relayer retries only the 10 000 largest such messages",
-                Some("Once the policy allows the payment, start the relayer with a new state file"),
+                Some(IF_DROPPED),
             ),
             End::Cancelled => ("the message is void", Some(IF_CANCELLED)),
             End::NonceTooLow => ("its nonce is below the policy's firstNonce", Some(IF_OLD)),
@@ -169,6 +172,7 @@ impl MessageReport {
             next: None,
             transaction: message.transaction,
             found: message.found,
+            held: message.waits == Some(Waits::Confirmation),
         }
     }
 }

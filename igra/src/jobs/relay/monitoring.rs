@@ -29,6 +29,9 @@ pub enum RelayerProblem {
     Takeover,
     Decimals,
     ByHand,
+    /// No checkpoint location can be read.
+    Validators,
+    Token,
 }
 
 /// The alerts in `manifests/monitoring/rules.yaml` match these labels.
@@ -73,6 +76,8 @@ impl Kind for RelayerProblem {
         Self::Takeover,
         Self::Decimals,
         Self::ByHand,
+        Self::Validators,
+        Self::Token,
     ];
 
     fn label(self) -> &'static str {
@@ -87,6 +92,8 @@ impl Kind for RelayerProblem {
             Self::Takeover => "takeover",
             Self::Decimals => "decimals",
             Self::ByHand => "by_hand",
+            Self::Validators => "validators",
+            Self::Token => "token",
         }
     }
 
@@ -100,7 +107,9 @@ impl Kind for RelayerProblem {
             Self::Member => "continuing without a member",
             Self::Unconfirmed => "unconfirmed report",
             Self::ByHand => "messages wait for a confirmation",
+            Self::Token => "the policy's decimals and the backing are not checked",
             Self::Origin
+            | Self::Validators
             | Self::Reorganisation
             | Self::Flag
             | Self::Members
@@ -250,6 +259,7 @@ mod tests {
                 RelayerProblem::Member,
                 RelayerProblem::Unconfirmed,
                 RelayerProblem::ByHand,
+                RelayerProblem::Token,
             ]
             .contains(&trouble);
             assert_eq!(during.status, if delivers { CheckStatus::Warn } else { CheckStatus::Fail });

@@ -95,6 +95,12 @@ impl BlockScanner {
     /// Scans the next blocks, and checks that the earlier blocks are still in the chain. Returns whether more remain.
     pub async fn next(&mut self, state: &mut RelayerState) -> Result<bool> {
         let head = self.origin.head().await?;
+        ensure!(
+            state.last_block.is_some() || state.next_block <= head.number + 1,
+            "--from-block is {}, but the origin chain's node has only {} blocks",
+            state.next_block,
+            head.number
+        );
         let mut deep = head.number.checked_sub(self.depth.blocks);
         if self.depth.finalized {
             deep = deep.min(Some(self.origin.finalized().await?.number));

@@ -8,7 +8,7 @@ use std::{
     path::{Path, PathBuf},
 };
 
-use anyhow::{Context, Result, anyhow, ensure};
+use anyhow::{Context, Result, anyhow, bail, ensure};
 use igra_config::HexBytes;
 use igra_events::{
     Bytes,
@@ -22,6 +22,9 @@ use tokio::sync::watch;
 
 use super::grace::GracePeriods;
 use crate::terminal::now;
+
+/// A new file forgets which messages a person may have paid, so the guide's steps come first.
+pub const NEW_FILE: &str = "see \"Start with a new state file\" in docs/guides/run-a-bridge.md";
 
 const FORMAT: u32 = 1;
 /// The state remembers this many ended messages for each reason, so that a flood of one kind displaces no other.
@@ -44,6 +47,9 @@ pub struct Route {
 pub struct RelayerState {
     format: u32,
     pub route: Route,
+    /// The block at which the state began. Earlier versions did not record it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub first_block: Option<u64>,
     pub next_block: u64,
     /// The number and the hash of the last block that was read.
     pub last_block: Option<(u64, HexBytes<32>)>,
@@ -191,10 +197,15 @@ impl RelayerState {
         pending.transfer(self.body_format?)
     }
 
-    /// The smallest unpayable messages, as far as there are too many.
+    /// The smallest unpayable messages, as far as there are too many. Those that a person has cancelled or may have paid
+    /// do not count, and nothing does while the amounts are unknown.
     pub fn excess(&self) -> Vec<HexBytes<32>> {
-        let unpayable = self.messages.iter().filter(|(_, it)| it.waits == Some(Waits::Unpayable));
-        let mut unpayable = Vec::from_iter(unpayable);
+        let may_go = |it: &PendingMessage| {
+            self.body_format.is_some()
+                && it.waits == Some(Waits::Unpayable)
+                && !(it.may_be_paid_by_hand || it.remarks.contains(&Remark::Cancelled))
+        };
+        let mut unpayable = Vec::from_iter(self.messages.iter().filter(|(_, it)| may_go(it)));
         let Some(excess @ 1..) = unpayable.len().checked_sub(MAX_UNPAYABLE) else { return Vec::new() };
         unpayable.sort_by_cached_key(|(_, it)| self.amount(it));
         unpayable[..excess].iter().map(|(id, _)| **id).collect()
@@ -269,6 +280,7 @@ impl StateFile {
         let new = || RelayerState {
             format: FORMAT,
             route,
+            first_block: Some(next_block),
             next_block,
             last_block: None,
             last_leaf: None,
@@ -290,11 +302,19 @@ impl StateFile {
             ended: BTreeMap::new(),
             dropped_sompi: None,
         };
-        let state = saved.clone().unwrap_or_else(new);
+        let mut state = saved.clone().unwrap_or_else(new);
+        if state.last_block.is_none() && state.first_block == Some(state.next_block) {
+            (state.first_block, state.next_block) = (Some(next_block), next_block);
+        }
+        if let Some(first) = state.first_block.filter(|first| next_block < *first) {
+            bail!(
+                "{} began at block {first}, so it cannot read from block {next_block}: {NEW_FILE}",
+                path.display()
+            );
+        }
         ensure!(
             state.route == route,
-            "{} belongs to a different route, {}: specify a new --state file. For spec.relayer, delete its \
-             PVC and pod",
+            "{} belongs to a different route, {}: {NEW_FILE}",
             path.display(),
             json!(state.route)
         );
@@ -366,12 +386,31 @@ mod tests {
             state.messages.insert(Message::parse(&bytes).unwrap().id, new);
         };
         send(1, Waits::Payment);
-        (2..10_005).for_each(|sompi| send(sompi, Waits::Unpayable));
+        (2..10_006).for_each(|sompi| send(sompi, Waits::Unpayable));
+        let held = *state.messages.iter().find(|(_, it)| state.amount(it) == Sompi(3)).unwrap().0;
+        state.messages.get_mut(&held).unwrap().may_be_paid_by_hand = true;
+        assert_eq!(RelayerState { body_format: None, ..state.clone() }.excess(), []);
 
         state.excess().into_iter().for_each(|id| state.end(id, End::Dropped));
 
-        assert_eq!((state.messages.len(), state.dropped_sompi), (10_001, Some(Sompi(2 + 3 + 4))));
+        assert_eq!((state.messages.len(), state.dropped_sompi), (10_002, Some(Sompi(2 + 4 + 5))));
         assert_eq!(state.excess(), []);
+    }
+
+    #[test]
+    fn an_earlier_first_block_is_used_while_nothing_was_read_and_refused_afterwards() {
+        let (folder, route) =
+            (tempfile::tempdir().unwrap(), serde_json::from_str::<RelayerState>(FROZEN).unwrap().route);
+        let start_at = |block, last_block| {
+            let (mut file, state) = StateFile::open(&folder.path().join("relay.json"), route, block)?;
+            file.save(&RelayerState { last_block, ..state.clone() }).map(|()| state.next_block)
+        };
+        let read = Some((500, HexBytes([0; 32])));
+
+        let starts = [(5_000, None), (500, read), (600, read), (50, read)]
+            .map(|(block, last)| start_at(block, last).ok());
+
+        assert_eq!(starts, [Some(5_000), Some(500), Some(500), None]);
     }
 
     #[test]

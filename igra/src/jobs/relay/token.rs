@@ -7,7 +7,10 @@ use anyhow::{Context, Result, ensure};
 use igra_config::HexBytes;
 use igra_group::{SOMPI_PER_KAS, Sompi};
 
-use super::{origin::Origin, state::RelayerState};
+use super::{
+    origin::Origin,
+    state::{NEW_FILE, RelayerState},
+};
 
 // The selectors of the getters with these names. Older routers have `scale()`, or no scale and no `token()`.
 const TOKEN: &str = "0xfc0c546a";
@@ -53,8 +56,7 @@ impl Token {
         let getters = token.map(|it| it.getters);
         ensure!(
             getters >= state.token_getters,
-            "the token of --sender no longer shows its decimals or its scale. If its contract has changed, start \
-             with a new state file"
+            "the token of --sender no longer shows its decimals or its scale. If its contract has changed, {NEW_FILE}"
         );
         state.token_getters = getters;
         Ok(token)

@@ -55,7 +55,10 @@ impl ValidatorWatch {
             format!("{place} has reorg_flag.json or gcsReorgFlagKey: its validator saw a reorganisation")
         });
         monitor.note(RelayerProblem::Flag, flagged);
-        monitor.note(RelayerProblem::Validator, self.problem());
+        let problem = self.problem(leaf.is_some());
+        let all_fail = self.0.iter().all(|it| it.failure.is_some());
+        monitor.note(RelayerProblem::Validators, problem.clone().filter(|_| all_fail));
+        monitor.note(RelayerProblem::Validator, problem);
         self.0.iter().filter(|it| it.failure.is_none()).map(|it| &it.location).collect()
     }
 
@@ -70,11 +73,11 @@ impl ValidatorWatch {
         }
     }
 
-    fn problem(&self) -> Option<String> {
+    fn problem(&self, has_messages: bool) -> Option<String> {
         let failed = self.0.iter().find_map(|it| it.failure.as_ref()).map(|(_, cause)| cause.clone());
         let (full, empty): (Vec<_>, Vec<_>) =
             self.0.iter().map(|it| &it.location).partition(|it| it.has_checkpoints());
-        failed.or(empty.first().filter(|_| !full.is_empty()).map(|place| {
+        failed.or(empty.first().filter(|_| has_messages || !full.is_empty()).map(|place| {
             format!(
                 "no checkpoint was found at {place}, so a report of a reorganisation there could be missed too: \
                  check the location"

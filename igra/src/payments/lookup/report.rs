@@ -53,7 +53,7 @@ impl Payment {
         if let Some(message) = self
             .message
             .as_ref()
-            .filter(|it| self.is_known() && it.next.is_some() && it.state != Verdict::Waits)
+            .filter(|it| self.is_known() && it.next.is_some() && (it.held || it.state != Verdict::Waits))
         {
             println!(
                 "
