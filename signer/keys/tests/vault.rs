@@ -43,7 +43,7 @@ async fn each_wrong_setting_is_named() {
         ("key", "beta", "Vault refused to decrypt with the key beta (HTTP 403"),
         ("authMount", "none", "Vault refused the login"),
         ("ca", other.ca(), "Vault's certificate is not accepted"),
-        ("ca", "-----BEGIN CERTIFICATE-----", "no readable PEM certificate"),
+        ("ca", "-----BEGIN CERTIFICATE-----", "must be the text of a PEM certificate"),
         ("ca", &both_cas, "invalid audience"),
     ] {
         let mut settings = vault.settings("alpha");
