@@ -51,6 +51,15 @@ async fn each_transfer_is_paid_once_or_listed_with_its_reason() {
         transfers.push(send(&mut rng, &world, &mut origin, &users).await);
     }
     origin.mine(DEPTH).await;
+    // On a busy machine the backlog outlasts one deadline, so each step has its own.
+    let mut behind = None;
+    while behind != Some(0) {
+        let has_moved = async || {
+            let now = metric(&relay, "igra_relay_blocks_behind").await;
+            now.filter(|_| now != behind).ok_or_else(String::new)
+        };
+        behind = Some(world.eventually(has_moved).await);
+    }
 
     let refused = BTreeMap::from_iter(transfers.iter().filter_map(|it| Some((&it.id, (it, it.refusal()?)))));
     let is_final = |listed: &serde_json::Map<_, serde_json::Value>| {
