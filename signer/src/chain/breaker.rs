@@ -6,7 +6,7 @@
 
 use std::{
     sync::{Mutex, MutexGuard},
-    time::Duration,
+    time::{Duration, Instant},
 };
 
 use failsafe::{
@@ -22,6 +22,8 @@ pub struct BreakerSettings {
     pub opens_after: u32,
     /// How long no call is let through before the trial begins. The default is 30 seconds.
     pub open_for: Duration,
+    /// The same while no other node is usable. Waiting longer would only keep the member from paying.
+    pub last_node_open_for: Duration,
     /// The number of consecutive responses that closes a half-open breaker.
     pub closes_after: u32,
 }
@@ -56,13 +58,14 @@ pub struct Permit<'a> {
 #[derive(Clone, Copy)]
 enum BreakerPhase {
     Closed,
-    Open,
+    Open { since: Instant },
     Trial { asking: bool, answers: u32 },
 }
 
 impl Default for BreakerSettings {
     fn default() -> Self {
-        Self { opens_after: 5, open_for: Duration::from_secs(30), closes_after: 2 }
+        let (open_for, last_node_open_for) = (Duration::from_secs(30), Duration::from_secs(1));
+        Self { opens_after: 5, open_for, last_node_open_for, closes_after: 2 }
     }
 }
 
@@ -86,7 +89,7 @@ impl Breaker {
     pub fn state(&self) -> BreakerState {
         match *self.phase() {
             BreakerPhase::Closed => BreakerState::Closed,
-            BreakerPhase::Open => BreakerState::Open,
+            BreakerPhase::Open { .. } => BreakerState::Open,
             BreakerPhase::Trial { .. } => BreakerState::Trial,
         }
     }
@@ -97,7 +100,8 @@ impl Breaker {
     }
 
     /// Returns a permit for one call, or None if the breaker rejects the call.
-    pub fn admit(&self) -> Option<Permit<'_>> {
+    pub fn admit(&self, is_last_node: bool) -> Option<Permit<'_>> {
+        let is_due = |since: Instant| is_last_node && since.elapsed() >= self.settings.last_node_open_for;
         let mut phase = self.phase();
         match *phase {
             BreakerPhase::Closed => Some(self.permit(false)),
@@ -106,27 +110,27 @@ impl Breaker {
                 *phase = BreakerPhase::Trial { asking: true, answers };
                 Some(self.permit(true))
             }
-            BreakerPhase::Open if self.machine.is_call_permitted() => {
+            BreakerPhase::Open { since } if self.machine.is_call_permitted() || is_due(since) => {
                 self.enter(&mut phase, BreakerPhase::Trial { asking: true, answers: 0 });
                 Some(self.permit(true))
             }
-            BreakerPhase::Open => None,
+            BreakerPhase::Open { .. } => None,
         }
     }
 
     fn enter(&self, phase: &mut BreakerPhase, next: BreakerPhase) {
-        *phase = next;
+        let before = std::mem::replace(phase, next);
         let (endpoint, connection) = (&self.endpoint, self.connection);
         match next {
-            BreakerPhase::Open => {
-                let open_ms = self.settings.open_for.as_millis() as u64;
+            BreakerPhase::Open { .. } if matches!(before, BreakerPhase::Closed) => {
                 tracing::warn!(
-                    %endpoint, connection, open_ms,
+                    %endpoint, connection,
                     "the Kaspa node does not respond, so the circuit breaker pauses calls to it"
                 );
             }
+            BreakerPhase::Open { .. } => {}
             BreakerPhase::Trial { .. } => {
-                tracing::info!(%endpoint, connection, "retrying the Kaspa node, one call at a time");
+                tracing::debug!(%endpoint, connection, "retrying the Kaspa node, one call at a time");
             }
             BreakerPhase::Closed => tracing::info!(%endpoint, connection, "the Kaspa node responds again"),
         }
@@ -151,14 +155,14 @@ impl Permit<'_> {
             BreakerPhase::Trial { answers, .. }
                 if self.in_trial && answers + 1 >= self.breaker.settings.closes_after =>
             {
-                self.breaker.machine.on_success();
+                self.breaker.machine.reset();
                 self.breaker.enter(&mut phase, BreakerPhase::Closed);
             }
             BreakerPhase::Trial { answers, .. } if self.in_trial => {
                 *phase = BreakerPhase::Trial { asking: false, answers: answers + 1 };
             }
             // The call began before the breaker opened, so it says nothing about now.
-            BreakerPhase::Trial { .. } | BreakerPhase::Open => {}
+            BreakerPhase::Trial { .. } | BreakerPhase::Open { .. } => {}
         }
     }
 
@@ -170,14 +174,14 @@ impl Permit<'_> {
             BreakerPhase::Closed => {
                 self.breaker.machine.on_error();
                 if !self.breaker.machine.is_call_permitted() {
-                    self.breaker.enter(&mut phase, BreakerPhase::Open);
+                    self.breaker.enter(&mut phase, BreakerPhase::Open { since: Instant::now() });
                 }
             }
             BreakerPhase::Trial { .. } if self.in_trial => {
                 self.breaker.machine.on_error();
-                self.breaker.enter(&mut phase, BreakerPhase::Open);
+                self.breaker.enter(&mut phase, BreakerPhase::Open { since: Instant::now() });
             }
-            BreakerPhase::Trial { .. } | BreakerPhase::Open => {}
+            BreakerPhase::Trial { .. } | BreakerPhase::Open { .. } => {}
         }
     }
 }
@@ -196,8 +200,6 @@ impl Drop for Permit<'_> {
 
 #[cfg(test)]
 mod tests {
-    use std::time::Instant;
-
     use super::*;
     use crate::log::tests::all_lines;
 
@@ -205,26 +207,41 @@ mod tests {
     fn a_breaker_opens_after_consecutive_failures_and_a_response_resets_the_count() {
         let breaker = breaker(Duration::from_secs(3600));
         fail(&breaker, 4);
-        breaker.admit().unwrap().answered();
+        breaker.admit(false).unwrap().answered();
         fail(&breaker, 4);
         assert_eq!(breaker.state(), BreakerState::Closed);
 
         fail(&breaker, 1);
 
         assert_eq!(breaker.state(), BreakerState::Open);
-        assert!(breaker.admit().is_none());
+        assert!(breaker.admit(false).is_none());
     }
 
     #[test]
     fn a_half_open_breaker_admits_one_call_at_a_time_and_closes_after_two_responses() {
         let breaker = tripped();
         let probe = first_probe(&breaker);
-        assert!(breaker.admit().is_none(), "a second caller while the first one asks");
+        assert!(breaker.admit(false).is_none(), "a second caller while the first one asks");
 
         probe.answered();
         assert_eq!(breaker.state(), BreakerState::Trial);
-        breaker.admit().unwrap().answered();
+        breaker.admit(false).unwrap().answered();
 
+        assert_eq!(breaker.state(), BreakerState::Closed);
+    }
+
+    #[test]
+    fn the_last_usable_node_is_retried_long_before_any_other() {
+        let settings = BreakerSettings { last_node_open_for: Duration::ZERO, ..BreakerSettings::default() };
+        let breaker = Breaker::new(settings, "grpc://node:16110", "chain");
+        fail(&breaker, 5);
+        breaker.admit(true).unwrap().failed();
+        assert!(breaker.admit(false).is_none() && breaker.is_pausing());
+
+        breaker.admit(true).unwrap().answered();
+        breaker.admit(true).unwrap().answered();
+
+        fail(&breaker, 4);
         assert_eq!(breaker.state(), BreakerState::Closed);
     }
 
@@ -233,7 +250,7 @@ mod tests {
         let breaker = tripped();
         first_probe(&breaker).answered();
 
-        breaker.admit().unwrap().failed();
+        breaker.admit(false).unwrap().failed();
 
         assert_eq!(breaker.state(), BreakerState::Open);
     }
@@ -244,38 +261,40 @@ mod tests {
 
         drop(first_probe(&breaker));
 
-        assert!(breaker.admit().is_some());
+        assert!(breaker.admit(false).is_some());
     }
 
     #[test]
     fn a_call_from_before_the_breaker_opened_does_not_close_it() {
         let breaker = breaker(Duration::from_millis(1));
-        let late = breaker.admit().unwrap();
+        let late = breaker.admit(false).unwrap();
         fail(&breaker, 5);
         let probe = first_probe(&breaker);
 
         late.answered();
 
         assert_eq!(breaker.state(), BreakerState::Trial);
-        assert!(breaker.admit().is_none());
+        assert!(breaker.admit(false).is_none());
         probe.answered();
     }
 
     #[test]
-    fn each_change_of_its_state_is_logged_once() {
+    fn an_outage_is_logged_once_however_often_the_node_is_retried() {
         let log = all_lines();
         let settings = BreakerSettings { open_for: Duration::from_millis(1), ..BreakerSettings::default() };
         let breaker = Breaker::new(settings, "grpc://logged", "chain");
 
         fail(&breaker, 5);
+        first_probe(&breaker).failed();
         first_probe(&breaker).answered();
-        breaker.admit().unwrap().answered();
-        breaker.admit().unwrap().answered();
+        breaker.admit(false).unwrap().answered();
+        breaker.admit(false).unwrap().answered();
 
         let text = log.text();
         let lines: Vec<&str> = text.lines().filter(|line| line.contains("grpc://logged")).collect();
-        assert_eq!(lines.len(), 3, "{text}");
-        for (line, words) in lines.iter().zip(["pauses calls", "one call at a time", "responds again"]) {
+        let lines = Vec::from_iter(lines.into_iter().filter(|line| !line.contains("one call at a time")));
+        assert_eq!(lines.len(), 2, "{text}");
+        for (line, words) in lines.iter().zip(["pauses calls", "responds again"]) {
             assert!(line.contains(words), "{line}");
         }
     }
@@ -292,14 +311,14 @@ mod tests {
 
     fn fail(breaker: &Breaker, times: u32) {
         for _ in 0..times {
-            breaker.admit().expect("closed").failed();
+            breaker.admit(false).expect("closed").failed();
         }
     }
 
     fn first_probe(breaker: &Breaker) -> Permit<'_> {
         let start = Instant::now();
         loop {
-            if let Some(permit) = breaker.admit() {
+            if let Some(permit) = breaker.admit(false) {
                 return permit;
             }
             assert!(start.elapsed() < Duration::from_secs(10), "the breaker never went into trial");

@@ -278,7 +278,7 @@ impl NodeConnection {
             return Err(NodeError::NotReady("the owners' policy does not list it"));
         }
         let channel = self.channel();
-        let Some(permit) = channel.breaker.admit() else {
+        let Some(permit) = channel.breaker.admit(self.is_last_usable()) else {
             self.node.metrics.rejected(method);
             return Err(NodeError::Rejected);
         };
@@ -307,6 +307,14 @@ impl NodeConnection {
         self.node.metrics.called(method, CallOutcome::of(&result), took);
         self.node.metrics.breaker(&self.endpoint.url, self.purpose, channel.breaker.state());
         result
+    }
+
+    fn is_last_usable(&self) -> bool {
+        let mut others = self.node.endpoints.iter().filter(|other| other.position != self.position());
+        others.all(|other| {
+            [&other.is_forbidden, &other.is_dead].iter().any(|flag| flag.load(Ordering::Relaxed))
+                || other.channel(Purpose::Chain).breaker.state() != super::BreakerState::Closed
+        })
     }
 
     pub(super) fn most_utxos(&self) -> usize {

@@ -447,7 +447,7 @@ fn update_at(place: ChainPosition, virtual_daa: u64) -> ChainUpdate {
 fn retry_policy() -> ExponentialBackoff {
     ExponentialBackoffBuilder::new()
         .with_initial_interval(Duration::from_millis(100))
-        .with_max_interval(Duration::from_secs(5))
+        .with_max_interval(Duration::from_millis(1_500))
         .with_randomization_factor(0.3)
         .with_max_elapsed_time(Some(Duration::from_secs(30)))
         .build()

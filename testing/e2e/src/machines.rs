@@ -20,6 +20,9 @@ use crate::{process, progress::Progress, stage::Stage, status};
 /// How long a slow node takes to catch up. A member trusts a stalled node for 30 seconds, so two slow nodes at once make a
 /// payment wait for more than a minute.
 const SLOW: Duration = Duration::from_secs(120);
+/// The longest wait of a payment while machines are drained, or nodes are replaced.
+const PLANNED: Duration = Duration::from_secs(15);
+const AFTER_A_CRASH: Duration = Duration::from_secs(60);
 /// How long a new machine takes to join the cluster.
 const BOOT: Duration = Duration::from_secs(5);
 /// Another name of the nodes' image.
@@ -55,7 +58,7 @@ pub async fn released_nodes_delay_a_payment(stage: &Stage) -> Result<String> {
     let site = &Site::open(stage, "released", Manifests::Released, progress).await?;
     let client = Client::start(site, progress).await?;
 
-    let paid = client.pay_during(revert_a_rollout(site, progress)).await;
+    let paid = client.pay_during(AFTER_A_CRASH, revert_a_rollout(site, progress)).await;
 
     let Err(error) = paid else {
         bail!("no payment was late, so the scenario cannot detect unprotected nodes")
@@ -73,7 +76,7 @@ async fn play(stage: &Stage, group: &str, phases: &[Phase]) -> Result<String> {
     let mut all = Waits::default();
     for phase in phases {
         let paying = async {
-            let waits = client.pay_during(phase.run(site, progress)).await?;
+            let waits = client.pay_during(phase.longest_wait(), phase.run(site, progress)).await?;
             Ok((waits, waits.to_string()))
         };
         all = all.and(progress.step(phase.name(), paying).await?);
@@ -88,6 +91,13 @@ impl Phase {
             Self::Drains => "every machine is drained",
             Self::Rollout => "a rollout of the Kaspa nodes is reverted",
             Self::Crash => "a machine dies without notice",
+        }
+    }
+
+    fn longest_wait(self) -> Duration {
+        match self {
+            Self::Drains | Self::Rollout => PLANNED,
+            Self::Crash => AFTER_A_CRASH,
         }
     }
 

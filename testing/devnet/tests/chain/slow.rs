@@ -94,7 +94,8 @@ async fn a_node_that_is_slower_than_the_timeout_is_followed_and_the_status_names
 async fn the_status_names_an_unreachable_node_also_while_its_breaker_is_open() {
     let url = format!("grpc://{}", igra_ports::free_port().unwrap());
     let (group, metrics) = (Owners::new().group, ChainMetrics::default());
-    let breaker = BreakerSettings { opens_after: 1, open_for: Duration::from_secs(3_600), closes_after: 1 };
+    let open_for = Duration::from_secs(3_600);
+    let breaker = BreakerSettings { opens_after: 1, open_for, last_node_open_for: open_for, closes_after: 1 };
     let (sender, mut inputs) = tokio::sync::mpsc::channel(64);
     let endpoints = std::slice::from_ref(&url);
     let chain = Chain::spawn((endpoints, breaker), &group, Beginning::at(None), None, sender, metrics);

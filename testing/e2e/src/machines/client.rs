@@ -18,7 +18,6 @@ use super::site::{CONTROL_PLANE, Site};
 use crate::{process, progress::Progress, wait::until};
 
 const EVERY: Duration = Duration::from_secs(5);
-const LONGEST_WAIT: Duration = Duration::from_secs(60);
 /// By then the members must also have told the application that the payment is settled.
 const SETTLED_WITHIN: Duration = Duration::from_secs(180);
 
@@ -36,10 +35,11 @@ pub struct Waits {
     longest: Duration,
 }
 
-/// The error for a payment that has waited for more than a minute.
+/// The error for a payment that has waited too long.
 #[derive(Debug)]
 pub struct Late {
     number: u64,
+    limit: Duration,
     /// The last error of `igra pay`.
     complaint: String,
 }
@@ -89,19 +89,20 @@ impl<'a> Client<'a> {
         Ok(client)
     }
 
-    /// Pays until the work is done, and waits until each payment is settled. Fails at once with [`Late`] if one is late.
-    pub async fn pay_during(&self, work: impl Future<Output = Result<()>>) -> Result<Waits> {
+    /// Pays until the work is done, and waits until each payment is settled. Fails at once with [`Late`] if one waits longer than
+    /// `limit`.
+    pub async fn pay_during(&self, limit: Duration, work: impl Future<Output = Result<()>>) -> Result<Waits> {
         let is_over = Cell::new(false);
         let work = async {
             work.await?;
             is_over.set(true);
             anyhow::Ok(())
         };
-        let (waits, ()) = tokio::try_join!(self.pay_until(&is_over), work)?;
+        let (waits, ()) = tokio::try_join!(self.pay_until(&is_over, limit), work)?;
         Ok(waits)
     }
 
-    async fn pay_until(&self, is_over: &Cell<bool>) -> Result<Waits> {
+    async fn pay_until(&self, is_over: &Cell<bool>, limit: Duration) -> Result<Waits> {
         let (mut unpaid, mut unsettled) = (BTreeMap::<u64, Instant>::new(), BTreeMap::<u64, Instant>::new());
         let (mut sending, mut complaint) = (JoinSet::new(), String::from("none"));
         let (mut waits, mut due) = (Waits::default(), Instant::now());
@@ -123,8 +124,8 @@ impl<'a> Client<'a> {
                     unsettled.remove(&number);
                 }
             }
-            if let Some((&number, _)) = unpaid.iter().find(|(_, since)| since.elapsed() > LONGEST_WAIT) {
-                return Err(Late { number, complaint }.into());
+            if let Some((&number, _)) = unpaid.iter().find(|(_, since)| since.elapsed() > limit) {
+                return Err(Late { number, limit, complaint }.into());
             }
             for (number, since) in &unsettled {
                 ensure!(
@@ -181,7 +182,7 @@ impl fmt::Display for Waits {
 
 impl fmt::Display for Late {
     fn fmt(&self, to: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (Self { number, complaint }, seconds) = (self, LONGEST_WAIT.as_secs());
+        let (Self { number, complaint, .. }, seconds) = (self, self.limit.as_secs());
         write!(
             to,
             "pay-{number} has waited for more than {seconds} s; the application's last error: {complaint}"
