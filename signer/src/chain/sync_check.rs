@@ -2,9 +2,13 @@
 //!
 //! kaspad calls itself synced if its last block is less than eleven minutes old and, on a public network, it has a peer.
 //! That also holds for a node that has just restarted, or that cannot process blocks. So the check also requires a
-//! recent block, and one that arrived while it watched.
+//! recent block, and one that arrived while it watched. A miner's clock may be two minutes off, so a node that has caught
+//! up fails only by the signer's own rule for a slow node.
+
+use std::time::{Duration, Instant};
 
 use igra_core::UnixSeconds;
+use igra_tx::node::BlockAge;
 use kaspa_grpc_client::GrpcClient;
 use kaspa_rpc_core::api::rpc::RpcApi;
 
@@ -23,6 +27,9 @@ pub(crate) struct SyncCheck {
     node: Node,
     /// The DAA score of the node's last block when it began to respond.
     first_daa_score: Option<u64>,
+    /// Set while the node has caught up.
+    block_age: Option<BlockAge>,
+    started: Instant,
 }
 
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
@@ -57,20 +64,22 @@ impl SyncCheck {
     pub(crate) fn new(url: String) -> Self {
         // An open circuit breaker would hide the node's error, and delay noticing that the node is back.
         let breaker = BreakerSettings { opens_after: u32::MAX, ..BreakerSettings::default() };
-        Self { node: Node::new(&[url], breaker, ChainMetrics::default()), first_daa_score: None }
+        let node = Node::new(&[url], breaker, ChainMetrics::default());
+        Self { node, first_daa_score: None, block_age: None, started: Instant::now() }
     }
 
     /// Succeeds if the node has caught up. The first call, and the first after a failed call, never succeeds.
     pub(crate) async fn check(&mut self) -> Result<(), SyncError> {
         let report = read_report(&self.node).await;
-        self.check_report(report, utc_now())
+        self.check_report(report, (utc_now(), self.started.elapsed()))
     }
 
     fn check_report(
         &mut self,
         report: Result<NodeReport, NodeError>,
-        now: UnixSeconds,
+        (now, running): (UnixSeconds, Duration),
     ) -> Result<(), SyncError> {
+        let mut block_age = self.block_age.take();
         // A node that failed to respond may have restarted.
         let NodeReport { has_utxo_index, is_synced, last_block } =
             report.inspect_err(|_| self.first_daa_score = None)?;
@@ -82,12 +91,17 @@ impl SyncCheck {
         if !is_synced {
             return Err(SyncError::NotSynced(last_block.daa_score));
         }
-        if age_seconds > MAX_BLOCK_AGE_SECONDS {
+        let is_old = match &mut block_age {
+            Some(block_age) => block_age.note(last_block.made.0, now.0, running).is_err(),
+            None => age_seconds > MAX_BLOCK_AGE_SECONDS,
+        };
+        if is_old {
             return Err(SyncError::OldBlock(age_seconds));
         }
         if last_block.daa_score == first_daa_score {
             return Err(SyncError::NoNewBlock);
         }
+        self.block_age = Some(block_age.unwrap_or_default());
         Ok(())
     }
 }
@@ -109,7 +123,8 @@ mod tests {
 
     use super::*;
 
-    const NOW: UnixSeconds = UnixSeconds(1_797_508_800);
+    const NOON: u64 = 1_797_508_800;
+    const NOW: (UnixSeconds, Duration) = (UnixSeconds(NOON), Duration::ZERO);
 
     #[test]
     fn a_node_has_caught_up_only_with_an_index_and_a_recent_block() {
@@ -137,6 +152,23 @@ mod tests {
         assert_eq!(check.check_report(Ok(synced(4, 0)), NOW), Ok(()));
     }
 
+    #[test]
+    fn a_miner_with_a_slow_clock_makes_no_node_unready_but_a_stall_does() {
+        let unready = |age: fn(u64) -> u64| {
+            let mut check = after_a_first_report();
+            let fails = |second: &u64| {
+                let mut report = synced(2 + second, age(*second));
+                report.last_block.made.0 += second;
+                let now = (UnixSeconds(NOON + second), Duration::from_secs(*second));
+                check.check_report(Ok(report), now).is_err()
+            };
+            Vec::from_iter((0..200).filter(fails))
+        };
+
+        assert_eq!(unready(|second| if second % 4 == 3 { 132 } else { 0 }), [0; 0]);
+        assert_eq!(unready(|second| second.saturating_sub(100)), Vec::from_iter(148..200));
+    }
+
     fn after_a_first_report() -> SyncCheck {
         let mut check = SyncCheck::new("grpc://127.0.0.1:16510".to_owned());
         assert_eq!(check.check_report(Ok(synced(1, 0)), NOW), Err(SyncError::NoNewBlock));
@@ -144,7 +176,7 @@ mod tests {
     }
 
     fn synced(daa_score: u64, age_seconds: u64) -> NodeReport {
-        let (block, made) = (BlockId::from_bytes([1; 32]), UnixSeconds(NOW.0 - age_seconds));
+        let (block, made) = (BlockId::from_bytes([1; 32]), UnixSeconds(NOON - age_seconds));
         let last_block = ChainPosition { block, daa_score, blue_score: daa_score, made };
         NodeReport { has_utxo_index: true, is_synced: true, last_block }
     }
