@@ -87,12 +87,12 @@ fn check_usage(memory: Option<Memory>) -> HealthCheck {
 impl Memory {
     /// None if there is no limit, or if the kernel shows nothing.
     fn read(group: &Path) -> Option<Self> {
-        let version_2 = ("memory.max", "memory.current", "memory.stat", "inactive_file");
+        let version_2 = ("memory.max", "memory.current", "memory.stat", ["active_file", "inactive_file"]);
         let version_1 = (
             "memory/memory.limit_in_bytes",
             "memory/memory.usage_in_bytes",
             "memory/memory.stat",
-            "total_inactive_file",
+            ["total_active_file", "total_inactive_file"],
         );
         [version_2, version_1].into_iter().find_map(|(limit, used, stat, cached)| {
             let text = |name: &str| fs::read_to_string(group.join(name)).ok();
@@ -100,7 +100,9 @@ impl Memory {
             let used: u64 = text(used)?.trim().parse().ok()?;
             // The kernel counts cached files here as well, although it can free them at any time.
             let stat = text(stat)?;
-            let cached = stat.lines().find_map(|line| line.strip_prefix(cached)?.trim().parse().ok())?;
+            let fields = stat.lines().filter_map(|line| line.split_once(' '));
+            let cached = fields.filter(|(name, _)| cached.contains(name));
+            let cached = cached.filter_map(|(_, bytes)| bytes.parse::<u64>().ok()).sum();
             Some(Self { used: used.saturating_sub(cached), limit })
         })
     }
@@ -128,12 +130,15 @@ mod tests {
         let version_2 = [
             ("memory.max", "536870912\n"),
             ("memory.current", "419430400\n"),
-            ("memory.stat", "anon 300000000\ninactive_anon 4096\ninactive_file 104857600\n"),
+            ("memory.stat", "anon 300000000\ninactive_anon 4096\ninactive_file 104857500\nactive_file 100\n"),
         ];
         let version_1 = [
             ("memory/memory.limit_in_bytes", "536870912\n"),
             ("memory/memory.usage_in_bytes", "419430400\n"),
-            ("memory/memory.stat", "cache 1\ninactive_file 1\ntotal_inactive_file 104857600\n"),
+            (
+                "memory/memory.stat",
+                "cache 1\ninactive_file 1\ntotal_inactive_file 100\ntotal_active_file 104857500\n",
+            ),
         ];
         let expected = Some(Memory { used: 300 << 20, limit: 512 << 20 });
         assert_eq!((group(&version_2), group(&version_1)), (expected, group(&version_2)));
