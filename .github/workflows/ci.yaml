@@ -31,7 +31,7 @@ jobs:
     steps:
     - uses: actions/checkout@v5
       with: {persist-credentials: false}
-    - uses: mamba-org/setup-micromamba@v2
+    - uses: mamba-org/setup-micromamba@v3
     - run: git config --global --add safe.directory "$PWD"
     - run: .ci/run
 
@@ -51,7 +51,7 @@ jobs:
     - uses: actions/checkout@v5
       # The suite semver needs the commits of the releases.
       with: {persist-credentials: false, fetch-depth: 0}
-    - uses: mamba-org/setup-micromamba@v2
+    - uses: mamba-org/setup-micromamba@v3
     - run: git config --global --add safe.directory '*'
     - run: cargo xtask test --ci --only ${{ matrix.suite }}
 
@@ -70,7 +70,7 @@ jobs:
     steps:
     - uses: actions/checkout@v5
       with: {persist-credentials: false}
-    - uses: mamba-org/setup-micromamba@v2
+    - uses: mamba-org/setup-micromamba@v3
     - run: git config --global --add safe.directory "$PWD"
     - run: cargo xtask ${{ matrix.task }}
 
