@@ -5,7 +5,6 @@ use std::{fmt, fs, path::Path, process, sync::Arc, time::Duration};
 use backoff::ExponentialBackoffBuilder;
 use igra_core::{Family, Journal};
 use rocksdb::{ColumnFamily, ColumnFamilyDescriptor, Direction, IteratorMode, properties};
-use rustix::process::{Resource, Rlimit, getrlimit, setrlimit};
 
 use super::{Db, Identity, Store, StoreError, existing_families, identity, options};
 use crate::{exit::EXIT_STORAGE, log::in_one_line};
@@ -136,10 +135,6 @@ pub(super) fn while_unchanged<T>(
 }
 
 fn open(dir: &Path) -> Result<Db, StoreError> {
-    // A few million payments leave more tables than the usual soft limit of 1 024 open files. If the limit cannot be
-    // raised and is too low, RocksDB's error says so.
-    let Rlimit { maximum, .. } = getrlimit(Resource::Nofile);
-    let _ = setrlimit(Resource::Nofile, Rlimit { current: maximum, maximum });
     let cache = options::cache();
     let names = existing_families(dir)?;
     let families = names.iter().map(|name| ColumnFamilyDescriptor::new(name, options::family(name, &cache)));
