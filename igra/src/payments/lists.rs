@@ -142,8 +142,9 @@ pub async fn pay(
         Results::resume(results::file_for(file), &mut payments, (payer.wallet, predecessor), |name| {
             payer.rules.has_source(name)
         })?;
+    let rules = payer.rules.indexed();
     for ListPayment { line, request, .. } in payments.iter().filter(|payment| !payment.paid_earlier) {
-        problems.extend(payer.rules.refusal(&request.recipient, request.amount).map(|why| (*line, why)));
+        problems.extend(rules.refusal(&request.recipient, request.amount).map(|why| (*line, why)));
     }
     lines::refuse(problems)?;
     if !options.allow_doubles {

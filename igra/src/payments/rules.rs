@@ -1,7 +1,7 @@
 //! Compares payments with the rules of a policy before they are sent, so that a mistake is found at once and in all
 //! lines of a list. The signers check everything again.
 
-use std::path::Path;
+use std::{collections::HashSet, path::Path};
 
 use anyhow::{Context, Result, bail};
 use igra_api::routes;
@@ -25,6 +25,13 @@ pub struct Rules {
     /// The name of the resource or the file.
     pub name: String,
     pub policy: PolicyFile,
+}
+
+/// Rules that check each line of a list in constant time.
+pub struct IndexedRules<'a> {
+    rules: &'a Rules,
+    allow: HashSet<&'a str>,
+    deny: HashSet<&'a str>,
 }
 
 impl Rules {
@@ -117,19 +124,30 @@ impl Rules {
 
     /// Why the policy does not allow a payment, with what to change.
     pub fn refusal(&self, recipient: &str, amount: Sompi) -> Option<String> {
-        let PolicyFile { destinations, amount: bounds, volumes, restrictions, .. } = &self.policy;
+        self.indexed().refusal(recipient, amount)
+    }
+
+    pub fn indexed(&self) -> IndexedRules<'_> {
+        let lists = [&self.policy.destinations.allow, &self.policy.destinations.deny];
+        let [allow, deny] = lists.map(|list| list.iter().map(String::as_str).collect());
+        IndexedRules { rules: self, allow, deny }
+    }
+}
+
+impl IndexedRules<'_> {
+    /// The same as [`Rules::refusal`].
+    pub fn refusal(&self, recipient: &str, amount: Sompi) -> Option<String> {
+        let PolicyFile { destinations, amount: bounds, volumes, restrictions, .. } = &self.rules.policy;
         let reserve = restrictions.reserve.as_ref();
         if reserve.is_some_and(|reserve| reserve.former_addresses.iter().any(|former| former == recipient)) {
             return Some(format!("the policy forbids payments to {recipient} (reserve.formerAddresses)"));
         }
-        if destinations.deny.iter().any(|denied| denied == recipient) {
+        if self.deny.contains(recipient) {
             return Some(format!("the policy forbids payments to {recipient} (destinations.deny)"));
         }
         let is_reserve = reserve.is_some_and(|reserve| reserve.address == recipient);
-        if (is_reserve || !destinations.anyone)
-            && destinations.allow.iter().all(|allowed| allowed != recipient)
-        {
-            let rule = match (self.is_for_surplus(), is_reserve) {
+        if (is_reserve || !destinations.anyone) && !self.allow.contains(recipient) {
+            let rule = match (self.rules.is_for_surplus(), is_reserve) {
                 (true, _) => "under the source reserve, which pays only reserve.address",
                 (false, true) => "(destinations.allow): to fund the reserve, pass --source reserve",
                 (false, false) => "(destinations.allow): see igra policy add-recipient --help",
