@@ -43,8 +43,7 @@ impl<R: Rules> Coordinator<R> {
         self.ask_for_mark();
         self.ask_for_request_stops();
         self.ask_for_other_payments();
-        // A hold may end and a deadline may pass without any input.
-        self.turns.recheck_all();
+        self.turns.follow_time(self.setup.now.utc);
         let mut cursors = self.peers.catch_up.cursors;
         let digests: Vec<Message> =
             self.facts().next_pages(&mut cursors).into_iter().map(Message::Digest).collect();

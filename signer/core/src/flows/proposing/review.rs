@@ -33,8 +33,10 @@ impl<R: Rules> Coordinator<R> {
         for event in self.turns.next_slice(&self.events.waiting, goes_on) {
             // A new draft must share an input with the request's approved proposals that may still become final, so it
             // may spend signed transactions' inputs.
-            let available = if self.facts().is_fresh(&event) { free } else { available };
-            let wanted = self.is_wanted_now(&event, available, &turns);
+            let is_fresh = self.facts().is_fresh(&event);
+            let wanted = self.is_wanted_now(&event, if is_fresh { free } else { available }, &turns);
+            let resting = self.events.sessions.get(&event).filter(|_| is_fresh && !wanted);
+            self.turns.note_verdict(event, resting.and_then(|session| session.verdict.as_ref()));
             self.events.note_payable(&event, self.setup.now.utc);
             if self.close_due(&event) {
                 continue;

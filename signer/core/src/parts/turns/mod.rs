@@ -9,7 +9,7 @@ pub(crate) mod views;
 use self::{
     peak::Peak,
     ranking::{Ranking, Times},
-    recheck::{FEW, SLICE, ToRecheck},
+    recheck::{FEW, OPEN_ENDED, SLICE, ToRecheck},
     views::Views,
 };
 use crate::prelude::*;
@@ -88,6 +88,20 @@ impl Turns {
         self.to_recheck.follow_blocks(waiting, setup);
     }
 
+    /// Schedules a recheck for the holds that may have ended, and the deadlines that may have passed, without any input.
+    pub(crate) fn follow_time(&mut self, now: UnixSeconds) {
+        self.to_recheck.routine(now);
+    }
+
+    /// Notes the verdict on a fresh event that wants no proposal, or `None` for any other event.
+    pub(crate) fn note_verdict(&mut self, event: EventKey, verdict: Option<&Verdict>) {
+        let until = match verdict {
+            Some(Verdict::Hold { until, .. }) => Some(until.unwrap_or(OPEN_ENDED)),
+            Some(Verdict::Allow | Verdict::Deny { .. }) | None => None,
+        };
+        self.to_recheck.set_held(event, until);
+    }
+
     pub(crate) fn note_refused(&mut self, events: &[EventKey]) {
         self.refused.extend(events.first());
     }
@@ -112,6 +126,7 @@ impl Turns {
     /// Forgets an event that was accepted, ended or closed.
     pub(crate) fn forget(&mut self, event: EventKey) {
         self.refused.remove(&event);
+        self.to_recheck.forget(event);
         self.set_needs_consolidation(event, None);
         self.set_awaits_change(event, None);
         self.set_wanted(event, None);

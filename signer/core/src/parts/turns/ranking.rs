@@ -4,10 +4,16 @@ use crate::prelude::*;
 
 pub(crate) type Times = Ranking<Millis>;
 
-#[derive(Clone, Debug, Default)]
+#[derive(Clone, Debug)]
 pub(crate) struct Ranking<V> {
     of: BTreeMap<EventKey, V>,
     order: BTreeSet<(V, EventKey)>,
+}
+
+impl<V> Default for Ranking<V> {
+    fn default() -> Self {
+        Self { of: BTreeMap::new(), order: BTreeSet::new() }
+    }
 }
 
 impl<V: Copy + Ord> Ranking<V> {
@@ -25,6 +31,10 @@ impl<V: Copy + Ord> Ranking<V> {
         }
     }
 
+    pub(crate) fn get(&self, event: &EventKey) -> Option<V> {
+        self.of.get(event).copied()
+    }
+
     pub(crate) fn first(&self) -> Option<V> {
         self.order.first().map(|(value, _)| *value)
     }
@@ -32,6 +42,16 @@ impl<V: Copy + Ord> Ranking<V> {
     /// The events with at least this value, the lowest first.
     pub(crate) fn at_least(&self, least: V) -> impl Iterator<Item = (V, EventKey)> + '_ {
         self.order.range((least, FIRST_EVENT)..).copied()
+    }
+
+    /// The events from this key on, in the order of their keys.
+    pub(crate) fn keys_from(&self, first: EventKey) -> impl Iterator<Item = EventKey> + '_ {
+        self.of.range(first..).map(|(event, _)| *event)
+    }
+
+    /// The events with at most this value.
+    pub(crate) fn at_most(&self, most: V) -> impl Iterator<Item = EventKey> + '_ {
+        self.order.iter().take_while(move |(value, _)| *value <= most).map(|(_, event)| *event)
     }
 
     pub(crate) fn len(&self) -> usize {
