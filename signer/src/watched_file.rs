@@ -5,7 +5,7 @@ use std::{
     time::Duration,
 };
 
-use igra_config::ConfigError;
+use igra_config::{ConfigError, limits};
 use tokio::time::sleep;
 
 /// How often the file is read. A mounted ConfigMap changes by swapping links, which no watch on a file sees.
@@ -37,7 +37,7 @@ impl FileWatcher {
     /// Reads the file as it is now. This content does not count as new any more.
     pub(crate) fn read(&mut self) -> Result<Vec<u8>, ConfigError> {
         let failed = |source| ConfigError::Read { file: self.file.clone(), source };
-        let content = std::fs::read(&self.file).map_err(failed)?;
+        let content = limits::read_enough(&self.file).map_err(failed)?;
         self.known = Some(blake3::hash(&content));
         Ok(content)
     }
@@ -63,7 +63,8 @@ impl FileWatcher {
 
     /// Reads the current content. The file is briefly missing while links are swapped, and the next poll finds it.
     async fn look(&self) -> Option<(blake3::Hash, Vec<u8>)> {
-        let content = tokio::fs::read(&self.file).await.ok()?;
+        let file = self.file.clone();
+        let content = tokio::task::spawn_blocking(move || limits::read_enough(&file)).await.ok()?.ok()?;
         Some((blake3::hash(&content), content))
     }
 }

@@ -1,7 +1,7 @@
 //! The connection file: everything that an application needs to use a group. The client packages read it too.
 
 use std::{
-    fmt, fs,
+    fmt,
     path::{Path, PathBuf},
     sync::Arc,
 };
@@ -56,7 +56,8 @@ impl Connection {
     }
 
     pub fn read(file: &Path) -> Result<Self> {
-        let content = fs::read(file).with_context(|| format!("could not read {}", file.display()))?;
+        let content =
+            igra_config::limits::read(file).with_context(|| format!("could not read {}", file.display()))?;
         let read = Self::parse(&text::decode(&Zeroizing::new(content)));
         let read = read.with_context(|| {
             format!("{} is not a connection file from `igra access create --out`", file.display())

@@ -1,6 +1,6 @@
 //! Reads and writes the files that owners hand on: a GroupPolicy, or a signer's `policy.yaml` and `signed-policy.yaml`.
 
-use std::{fs, path::Path};
+use std::path::Path;
 
 use anyhow::{Context, Result, anyhow, ensure};
 use igra_config::{PolicyFile, SIGNED_POLICY_FILE, SignedPolicy, text};
@@ -146,7 +146,8 @@ pub(super) fn without_fields_of_cluster(mut resource: Value) -> Value {
 
 /// The bytes of a file, and their value. It is null if they are not YAML, because the strict readers say why.
 pub fn read_yaml(file: &Path) -> Result<(Vec<u8>, Value)> {
-    let content = fs::read(file).with_context(|| format!("could not read {}", file.display()))?;
+    let content =
+        igra_config::limits::read(file).with_context(|| format!("could not read {}", file.display()))?;
     let yaml = serde_yaml::from_str(&text::decode(&content)).unwrap_or_default();
     Ok((content, yaml))
 }

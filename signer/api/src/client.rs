@@ -37,6 +37,8 @@ const AGENT: &str = concat!("igra/", env!("CARGO_PKG_VERSION"));
 /// The time limit of one request, including its whole response.
 const TIMEOUT: Duration = Duration::from_secs(15);
 const MAX_BODY_BYTES: usize = 8 * 1024 * 1024;
+/// An entry of the audit log can hold two policies, and releases before 0.5 did not limit their size.
+const AUDIT_FACTOR: usize = 8;
 const MAX_HEAD_BYTES: usize = 64 * 1024;
 
 /// A bearer token, which is wiped when it is dropped.
@@ -146,7 +148,7 @@ impl Client {
         Self { is_balanced: true, ..self }
     }
 
-    /// Refuses larger responses. The default is 8 MiB.
+    /// Refuses larger responses. The default is 8 MiB. A page of the audit log may be eight times as large.
     pub fn with_max_body_bytes(self, max_body_bytes: usize) -> Self {
         Self { max_body_bytes, ..self }
     }
@@ -223,7 +225,9 @@ impl Client {
             };
             sender.ready().await?;
             let (head, text) = sender.send_request(request.body(body.to_owned())?).await?.into_parts();
-            let text = Limited::new(text, self.max_body_bytes).collect().await?.to_bytes();
+            let factor = if target.starts_with(&*routes::AUDIT.path) { AUDIT_FACTOR } else { 1 };
+            let text =
+                Limited::new(text, self.max_body_bytes.saturating_mul(factor)).collect().await?.to_bytes();
             self.connection = Some((sender, driver));
             Ok(Response {
                 status: head.status,

@@ -45,6 +45,7 @@ mod error;
 pub mod file;
 mod hex_bytes;
 mod host_port;
+pub mod limits;
 mod load;
 mod policy;
 pub mod text;

@@ -1,6 +1,6 @@
 //! Loads a [`Config`] from a file and the environment, and checks it.
 
-use std::{fs, path::Path};
+use std::path::Path;
 
 use figment::{
     Error as FigmentError, Figment, Metadata, Profile, Provider,
@@ -12,7 +12,7 @@ use figment::{
 use igra_group::{GroupError, ThresholdError, WalletError};
 use serde::de::DeserializeOwned;
 
-use crate::{Auth, Config, ConfigError, HostPort, Problem, error::join, text};
+use crate::{Auth, Config, ConfigError, HostPort, Problem, error::join, limits, text};
 
 const PREFIX: &str = "IGRA_";
 
@@ -76,7 +76,7 @@ fn unreadable(file: &Path, text: &str, error: &serde_yaml::Error) -> Problem {
 }
 
 pub(crate) fn bytes(file: &Path) -> Result<Vec<u8>, ConfigError> {
-    fs::read(file).map_err(|source| ConfigError::Read { file: file.to_owned(), source })
+    limits::read_enough(file).map_err(|source| ConfigError::Read { file: file.to_owned(), source })
 }
 
 fn problem(file: &Path, text: &str, error: FigmentError) -> Problem {
@@ -288,6 +288,8 @@ impl Provider for Variable {
 
 #[cfg(test)]
 mod tests {
+    use std::fs;
+
     use super::*;
     use crate::{GroupConfig, PredecessorConfig};
     use igra_group::Network;

@@ -5,6 +5,8 @@ use std::{borrow::Cow, fmt::Display, io::Write};
 use encoding_rs::UTF_8;
 use tabwriter::TabWriter;
 
+use crate::limits::{self, TooLarge};
+
 /// What [`decode`] puts in the place of invalid bytes.
 pub const REPLACEMENT: char = char::REPLACEMENT_CHARACTER;
 
@@ -12,6 +14,15 @@ pub const REPLACEMENT: char = char::REPLACEMENT_CHARACTER;
 #[derive(Debug, thiserror::Error)]
 #[error("the file is not UTF-8: save it as UTF-8")]
 pub struct NotUnicode;
+
+/// Why a file cannot be passed to the YAML reader.
+#[derive(Debug, thiserror::Error)]
+pub enum Unreadable {
+    #[error(transparent)]
+    Encoding(#[from] NotUnicode),
+    #[error(transparent)]
+    Size(#[from] TooLarge),
+}
 
 /// Reads UTF-8, or UTF-16 with a byte order mark.
 pub fn decode(bytes: &[u8]) -> Cow<'_, str> {
@@ -24,11 +35,17 @@ pub fn unicode(bytes: &[u8]) -> Option<Cow<'_, str>> {
     (!has_errors).then_some(text)
 }
 
-/// Like [`decode`], for a YAML file. Only its comments may have invalid bytes, because a name must not change.
-pub fn yaml(bytes: &[u8]) -> Result<Cow<'_, str>, NotUnicode> {
+/// Like [`decode`], for a YAML file within the [`limits`]. Only its comments may have invalid bytes, because a name must
+/// not change.
+pub fn yaml(bytes: &[u8]) -> Result<Cow<'_, str>, Unreadable> {
+    limits::check(bytes)?;
     let (text, _, has_errors) = UTF_8.decode(bytes);
     let is_damaged = |value: serde_yaml::Value| format!("{value:?}").contains(REPLACEMENT);
-    if has_errors && serde_yaml::from_str(&text).is_ok_and(is_damaged) { Err(NotUnicode) } else { Ok(text) }
+    if has_errors && serde_yaml::from_str(&text).is_ok_and(is_damaged) {
+        Err(NotUnicode.into())
+    } else {
+        Ok(text)
+    }
 }
 
 /// The certificates in a PEM text, without its private keys. Empty if the text is not PEM.

@@ -43,8 +43,8 @@ impl Pinned {
     /// fits them, the member does not start: it would trust peers and Kaspa nodes that the owners never named.
     pub(crate) fn at_start(&self, records: &Records) -> Result<Rules, PolicyError> {
         let stored = records.signed_policy().filter(|(signature, _)| signature.owners == self.pin);
-        let content =
-            std::fs::read(&self.file).map_err(|source| ConfigError::Read { file: self.file.clone(), source });
+        let content = igra_config::limits::read_enough(&self.file)
+            .map_err(|source| ConfigError::Read { file: self.file.clone(), source });
         let offered = content.and_then(|content| {
             Ok((self.admit(&self.file, &content, stored.map(|(signature, _)| signature))?, content))
         });

@@ -108,7 +108,10 @@ fn read_access_request(file: &Path) -> Result<AccessRequest> {
     let mut bytes = Vec::new();
     match file.as_os_str() == "-" {
         true => drop(stdin().read_to_end(&mut bytes)?),
-        false => bytes = std::fs::read(file).with_context(|| format!("could not read {}", file.display()))?,
+        false => {
+            bytes = igra_config::limits::read(file)
+                .with_context(|| format!("could not read {}", file.display()))?
+        }
     }
     serde_yaml::from_str(&igra_config::text::decode(&bytes)).with_context(|| {
         format!("{} is not an access request printed by `igra access request`", file.display())

@@ -35,7 +35,8 @@ fn in_files(folder: &Path) -> Result<Vec<Value>> {
     for entry in folder.read_dir().with_context(|| format!("could not read {}", folder.display()))? {
         let file = entry?.path();
         if file.extension().is_some_and(|ending| ["yaml", "yml", "json"].iter().any(|it| ending == *it)) {
-            let read = std::fs::read(&file).map_err(Into::into).and_then(|content| parse(&content));
+            let read =
+                igra_config::limits::read(&file).map_err(Into::into).and_then(|content| parse(&content));
             documents.extend(read.with_context(|| format!("could not read {}", file.display()))?);
         }
     }

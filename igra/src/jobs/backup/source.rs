@@ -36,7 +36,7 @@ pub struct BackupSource {
 
 impl SourceFiles {
     pub fn policy_file(&self) -> Option<Vec<u8>> {
-        fs::read(self.policy.as_ref()?).ok()
+        igra_config::limits::read_enough(self.policy.as_ref()?).ok()
     }
 
     /// `None` without `--config`.
