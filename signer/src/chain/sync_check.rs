@@ -3,7 +3,7 @@
 //! kaspad calls itself synced if its last block is less than eleven minutes old and, on a public network, it has a peer.
 //! That also holds for a node that has just restarted, or that cannot process blocks. So the check also requires a
 //! recent block, and one that arrived while it watched. A miner's clock may be two minutes off, so a node that has caught
-//! up fails only by the signer's own rule for a slow node.
+//! up fails only by the signer's own rules for a stalled or a slow node.
 
 use std::time::{Duration, Instant};
 
@@ -29,6 +29,8 @@ pub(crate) struct SyncCheck {
     first_daa_score: Option<u64>,
     /// Set while the node has caught up.
     block_age: Option<BlockAge>,
+    /// The DAA score of the node's last block, and when it was first seen.
+    last_change: (u64, Duration),
     started: Instant,
 }
 
@@ -65,7 +67,13 @@ impl SyncCheck {
         // An open circuit breaker would hide the node's error, and delay noticing that the node is back.
         let breaker = BreakerSettings { opens_after: u32::MAX, ..BreakerSettings::default() };
         let node = Node::new(&[url], breaker, ChainMetrics::default());
-        Self { node, first_daa_score: None, block_age: None, started: Instant::now() }
+        Self {
+            node,
+            first_daa_score: None,
+            block_age: None,
+            last_change: (0, Duration::ZERO),
+            started: Instant::now(),
+        }
     }
 
     /// Succeeds if the node has caught up. The first call, and the first after a failed call, never succeeds.
@@ -91,8 +99,12 @@ impl SyncCheck {
         if !is_synced {
             return Err(SyncError::NotSynced(last_block.daa_score));
         }
+        if self.last_change.0 != last_block.daa_score {
+            self.last_change = (last_block.daa_score, running);
+        }
+        let is_stalled = (running - self.last_change.1).as_secs() > MAX_BLOCK_AGE_SECONDS;
         let is_old = match &mut block_age {
-            Some(block_age) => block_age.note(last_block.made.0, now.0, running).is_err(),
+            Some(block_age) => is_stalled || block_age.note(last_block.made.0, now.0, running).is_err(),
             None => age_seconds > MAX_BLOCK_AGE_SECONDS,
         };
         if is_old {
@@ -153,7 +165,7 @@ mod tests {
     }
 
     #[test]
-    fn a_miner_with_a_slow_clock_makes_no_node_unready_but_a_stall_does() {
+    fn a_miner_with_a_slow_clock_makes_no_node_unready_but_a_growing_lag_does() {
         let unready = |age: fn(u64) -> u64| {
             let mut check = after_a_first_report();
             let fails = |second: &u64| {
