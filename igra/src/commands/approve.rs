@@ -87,7 +87,7 @@ impl Approve {
             payment => return self.approve_held(payment.as_deref()).await,
         };
         let place = || file.display().to_string();
-        let content = fs::read(&file).with_context(|| {
+        let content = igra_config::limits::read(&file).with_context(|| {
             format!("could not read {} (for a held payment with this id, pass its event key)", place())
         })?;
         let text =

@@ -34,15 +34,24 @@ struct Size {
 
 /// Reads a YAML or JSON file that is within the limits.
 pub fn read(file: &Path) -> io::Result<Vec<u8>> {
-    let content = read_enough(file)?;
+    read_from(File::open(file)?)
+}
+
+/// Like [`read`], for a stream.
+pub fn read_from(stream: impl Read) -> io::Result<Vec<u8>> {
+    let content = take_enough(stream)?;
     check(&content).map_err(io::Error::other)?;
     Ok(content)
 }
 
 /// Reads a file, or enough of it to fail [`check`].
 pub fn read_enough(file: &Path) -> io::Result<Vec<u8>> {
+    take_enough(File::open(file)?)
+}
+
+fn take_enough(stream: impl Read) -> io::Result<Vec<u8>> {
     let mut content = Vec::new();
-    File::open(file)?.take(MAX_BYTES as u64 + 1).read_to_end(&mut content)?;
+    stream.take(MAX_BYTES as u64 + 1).read_to_end(&mut content)?;
     Ok(content)
 }
 

@@ -1,6 +1,6 @@
 //! Loads a [`Config`] from a file and the environment, and checks it.
 
-use std::path::Path;
+use std::{borrow::Cow, path::Path};
 
 use figment::{
     Error as FigmentError, Figment, Metadata, Profile, Provider,
@@ -47,9 +47,18 @@ const TOP_KEYS: [&str; 25] = [
 
 /// Reads a strict YAML file. Environment variables do not change it.
 pub(crate) fn yaml<T: DeserializeOwned>(file: &Path, content: &[u8]) -> Result<T, ConfigError> {
-    let content = text::yaml(content).map_err(|error| Problem::at(file, "", error.to_string()))?;
+    yaml_of(file, &decode(file, content)?)
+}
+
+/// The text of a YAML file that is within the limits.
+pub(crate) fn decode<'a>(file: &Path, content: &'a [u8]) -> Result<Cow<'a, str>, Problem> {
+    text::yaml(content).map_err(|error| Problem::at(file, "", error.to_string()))
+}
+
+/// Like [`yaml`], for a text of any size.
+pub(crate) fn yaml_of<T: DeserializeOwned>(file: &Path, content: &str) -> Result<T, ConfigError> {
     // The reader's error would quote such a text. It may be a key file: the operator chooses the paths, and reads the error.
-    if let Ok(serde_yaml::Value::String(_) | serde_yaml::Value::Number(_)) = serde_yaml::from_str(&content) {
+    if let Ok(serde_yaml::Value::String(_) | serde_yaml::Value::Number(_)) = serde_yaml::from_str(content) {
         return Err(Problem::at(
             file,
             "",
@@ -57,7 +66,7 @@ pub(crate) fn yaml<T: DeserializeOwned>(file: &Path, content: &[u8]) -> Result<T
         )
         .into());
     }
-    Ok(serde_yaml::from_str(&content).map_err(|error| unreadable(file, &content, &error))?)
+    Ok(serde_yaml::from_str(content).map_err(|error| unreadable(file, content, &error))?)
 }
 
 /// The reader's own words do not name what copying from a web page does to a file, and an editor does not show it.
@@ -140,8 +149,7 @@ impl Config {
         environment: impl IntoIterator<Item = (String, String)>,
     ) -> Result<Self, ConfigError> {
         let file = path.as_ref();
-        let text =
-            text::yaml(&bytes(file)?).map_err(|error| Problem::at(file, "", error.to_string()))?.into_owned();
+        let text = decode(file, &bytes(file)?)?.into_owned();
         // Figment keeps no positions, so the YAML reader reports a text that is not YAML at all.
         serde_yaml::from_str::<serde_yaml::Value>(&text).map_err(|error| unreadable(file, &text, &error))?;
         let layers = environment

@@ -257,7 +257,11 @@ impl PolicyFile {
 
     /// Checks the content of the file. The path is only for errors.
     pub fn parse(path: &Path, content: &[u8]) -> Result<Self, ConfigError> {
-        let policy: Self = load::yaml(path, content)?;
+        Self::of_text(path, &load::decode(path, content)?)
+    }
+
+    fn of_text(path: &Path, content: &str) -> Result<Self, ConfigError> {
+        let policy: Self = load::yaml_of(path, content)?;
         blank::check(path, content)?;
         policy.check().map_err(|problem| Problem { file: path.to_owned(), ..problem })?;
         Ok(policy)

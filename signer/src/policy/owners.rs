@@ -56,7 +56,9 @@ impl Pinned {
     }
 
     pub(crate) fn stored(&self, file: &str) -> Result<Rules, PolicyError> {
-        self.read(STORED.as_ref(), file)
+        let name = STORED.as_ref();
+        let signed = self.check(name, SignedPolicy::stored(name, file)?, None)?;
+        self.rules(name, &signed, file.as_bytes())
     }
 
     /// The rules of any policy that the owners signed for this group. The name is for errors.
@@ -67,7 +69,7 @@ impl Pinned {
     /// The previous policy's verifier and Kaspa nodes. That policy only narrows what the newest one allows, so its
     /// binding to the group is not checked again. If it cannot be read, it allows nothing.
     pub(crate) fn previous_verifier_and_nodes(&self, file: &str) -> (Option<Verifier>, BTreeSet<String>) {
-        let Ok(signed) = SignedPolicy::parse(STORED.as_ref(), file.as_bytes()) else {
+        let Ok(signed) = SignedPolicy::stored(STORED.as_ref(), file) else {
             return Default::default();
         };
         let verifier = signed
@@ -95,7 +97,7 @@ impl Pinned {
         })
     }
 
-    /// Checks that the owners signed the content for this group, and that it is no rollback to before `last`.
+    /// Reads an offered policy that passes [`Self::check`].
     fn admit(
         &self,
         file: &Path,
@@ -106,7 +108,16 @@ impl Pinned {
             let what = "there is no signed policy, and this member's key is pinned to owners";
             return Err(problem(file, "", what.to_owned()));
         }
-        let signed = SignedPolicy::parse(file, content)?;
+        self.check(file, SignedPolicy::parse(file, content)?, last)
+    }
+
+    /// Checks that the owners signed the policy for this group, and that it is no rollback to before `last`.
+    fn check(
+        &self,
+        file: &Path,
+        signed: SignedPolicy,
+        last: Option<&PolicySignature>,
+    ) -> Result<SignedPolicy, ConfigError> {
         signed
             .check_for(&self.setting.group, self.pin)
             .map_err(|problem| Problem { file: file.to_owned(), ..problem })?;

@@ -1,7 +1,7 @@
 //! `igra access grant`: registers a person's tokens, and adds their key to a policy's file.
 
 use std::{
-    io::{Read, stdin},
+    io::stdin,
     path::{Path, PathBuf},
 };
 
@@ -105,14 +105,11 @@ impl Grant {
 }
 
 fn read_access_request(file: &Path) -> Result<AccessRequest> {
-    let mut bytes = Vec::new();
-    match file.as_os_str() == "-" {
-        true => drop(stdin().read_to_end(&mut bytes)?),
-        false => {
-            bytes = igra_config::limits::read(file)
-                .with_context(|| format!("could not read {}", file.display()))?
-        }
-    }
+    let bytes = match file.as_os_str() == "-" {
+        true => igra_config::limits::read_from(stdin()),
+        false => igra_config::limits::read(file),
+    };
+    let bytes = bytes.with_context(|| format!("could not read {}", file.display()))?;
     serde_yaml::from_str(&igra_config::text::decode(&bytes)).with_context(|| {
         format!("{} is not an access request printed by `igra access request`", file.display())
     })

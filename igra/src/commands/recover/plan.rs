@@ -214,7 +214,7 @@ fn signed_in(policy: &Value) -> Option<SignedPolicy> {
 }
 
 fn parse(file: &str) -> Option<SignedPolicy> {
-    SignedPolicy::parse("".as_ref(), file.as_bytes()).ok()
+    SignedPolicy::stored("".as_ref(), file).ok()
 }
 
 fn precedes(old: &SignedPolicy, new: &SignedPolicy) -> bool {

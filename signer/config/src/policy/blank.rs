@@ -4,7 +4,7 @@ use std::path::Path;
 
 use serde_yaml::Value;
 
-use crate::{Problem, text};
+use crate::Problem;
 
 /// The keys of the limits. A star stands for each key of a map, or each entry of a list.
 const LIMITS: [&str; 11] = [
@@ -22,9 +22,9 @@ const LIMITS: [&str; 11] = [
 ];
 
 /// Fails if a limit has no value. `content` is a policy that the strict parser has accepted.
-pub(super) fn check(file: &Path, content: &[u8]) -> Result<(), Problem> {
+pub(super) fn check(file: &Path, content: &str) -> Result<(), Problem> {
     let policy: Value =
-        serde_yaml::from_str(&text::decode(content)).map_err(|error| Problem::from_yaml(file, &error))?;
+        serde_yaml::from_str(content).map_err(|error| Problem::from_yaml(file, &error))?;
     match LIMITS.iter().find_map(|limit| blank(&policy, &Vec::from_iter(limit.split('.')))) {
         Some(key) => {
             Err(Problem::at(file, key.join("."), "this limit has no value: set one, or remove the key"))

@@ -77,7 +77,17 @@ impl SignedPolicy {
     /// rules are not read yet. The path is only for errors.
     pub fn parse(file: &Path, content: &[u8]) -> Result<Self, ConfigError> {
         let form: Form = load::yaml(file, content)?;
-        let binding = load::yaml(&file.join("text"), form.text.as_bytes())?;
+        load::decode(&file.join("text"), form.text.as_bytes())?;
+        Self::of_form(file, form)
+    }
+
+    /// Like [`Self::parse`], for a policy that a member has accepted and stored. No limit applies to its size.
+    pub fn stored(name: &Path, content: &str) -> Result<Self, ConfigError> {
+        Self::of_form(name, load::yaml_of(name, content)?)
+    }
+
+    fn of_form(file: &Path, form: Form) -> Result<Self, ConfigError> {
+        let binding = load::yaml_of(&file.join("text"), &form.text)?;
         let signed = Self { form, binding };
         signed.check().map_err(|problem| Problem { file: file.to_owned(), ..problem })?;
         Ok(signed)
@@ -123,9 +133,9 @@ impl SignedPolicy {
     /// Reads the rules. This fails if they have a field that only a later version knows.
     pub fn rules(&self, file: &Path) -> Result<PolicyFile, ConfigError> {
         let file = file.join("text");
-        let mut text: serde_yaml::Mapping = load::yaml(&file, self.form.text.as_bytes())?;
+        let mut text: serde_yaml::Mapping = load::yaml_of(&file, &self.form.text)?;
         mapping(&self.binding).keys().for_each(|key| drop(text.remove(key)));
-        let rules = PolicyFile::parse(&file, serde_yaml::to_string(&text).expect(WRITABLE).as_bytes())?;
+        let rules = PolicyFile::of_text(&file, &serde_yaml::to_string(&text).expect(WRITABLE))?;
         let SharedSettings { network, address, .. } = &self.binding.settings;
         rules
             .check_at(*network, address)

@@ -121,6 +121,19 @@ fn owners_that_could_not_sign_or_would_count_twice_are_refused() {
     }
 }
 
+#[test]
+fn a_policy_beyond_the_limits_is_refused_as_a_file_and_still_opens_from_a_database() {
+    let mut signed = signed_by(&[]);
+    signed.form.text += &format!("#{}\n", "x".repeat(crate::limits::MAX_BYTES));
+    sign(&mut signed, "anna");
+    let text = signed.to_yaml();
+
+    let stored = SignedPolicy::stored(FILE.as_ref(), &text).unwrap();
+
+    assert!(parse(&text).unwrap_err().contains("more than 8 MiB"));
+    assert_eq!((stored.hash(), stored.rules(FILE.as_ref()).unwrap()), (signed.hash(), rules()));
+}
+
 fn parse(text: &str) -> Result<SignedPolicy, String> {
     SignedPolicy::parse(FILE.as_ref(), text.as_bytes()).map_err(|error| error.to_string())
 }
