@@ -32,8 +32,9 @@ const OPEN_FILES: i32 = 256;
 /// How long a folder may stay locked after another node of this process has left it.
 const LOCKED_FOR: Duration = Duration::from_secs(10);
 
-/// A kaspad may never stop after one of its threads has panicked.
-const STOPS_WITHIN: Duration = Duration::from_secs(60);
+/// A kaspad may never stop after one of its threads has panicked. One that has begun a pruning proof finishes it first,
+/// which can take over a minute on a busy machine.
+const STOPS_WITHIN: Duration = Duration::from_secs(300);
 
 /// Sompi that each block usually brings: 10 000 KAS, so that one block funds a whole demonstration.
 pub(crate) const SUBSIDY: u64 = 10_000 * igra_group::SOMPI_PER_KAS;
