@@ -13,9 +13,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::{GroupPolicyStatus, HyperlaneSpec, LayerZeroSpec, rules};
 
-/// The limit of `spec.signed`. A member's ConfigMap holds this text and the unsigned policy, within 1 MiB.
-pub const MAX_SIGNED_CHARS: usize = 400_000;
-
 /// The rules for a group's payments: what the group may pay, and who may request payments. Amounts are in KAS, written
 /// as quoted strings such as "12.5". An empty policy allows no payments.
 #[serde_with::skip_serializing_none]
@@ -100,7 +97,7 @@ pub struct GroupPolicySpec {
     pub restrictions: Restrictions,
     /// A copy of these rules with the signatures of the group's owners, written by `igra policy sign`. A member whose
     /// key is pinned to owners enforces only this copy. The policy is invalid if the other fields differ from it.
-    #[schemars(length(max = MAX_SIGNED_CHARS))]
+    #[schemars(length(max = 400_000))]
     pub signed: Option<String>,
 }
 

@@ -10,8 +10,7 @@ use igra_lists as list;
 use serde_yaml::Value;
 
 use super::{
-    Document, describe, edit,
-    file::{self, APPLY_SIGNED},
+    Document, describe, edit, file,
     owner::{SoleOwner, serial_after},
 };
 use crate::{
@@ -168,7 +167,6 @@ impl Change {
         let changed = Document::parse(&self.file, serde_yaml::to_string(&wanted)?.as_bytes(), wanted.clone());
         let signed = self.sign(changed.context("the changed policy would be invalid")?)?;
         if let Some((_, signed)) = &signed {
-            file::check_fits(signed)?;
             wanted["spec"]["signed"] = signed.to_yaml().into();
         }
         let text = edit::keeping_layout(&old, &wanted)
@@ -218,7 +216,7 @@ impl CheckedChange {
         if let Some((owner, signed)) = &self.signed {
             file::write_text(file, text, content)?;
             owner.remember(signed);
-            progress.done(format!("changed and signed {place}. Next, apply it: {APPLY_SIGNED} {place}"));
+            progress.done(format!("changed and signed {place}. Next, apply it: kubectl apply -f {place}"));
             return Ok(());
         }
         // The suffix keeps `kubectl apply -f DIR` from applying the copy.

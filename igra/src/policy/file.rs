@@ -5,7 +5,7 @@ use std::path::Path;
 use anyhow::{Context, Result, anyhow, ensure};
 use igra_config::{PolicyFile, SIGNED_POLICY_FILE, SignedPolicy, text};
 use igra_crds::{
-    GroupPolicy, MAX_SIGNED_CHARS,
+    GroupPolicy,
     convert::{rules_of, signed_policy},
 };
 use igra_group::Restrictions;
@@ -14,11 +14,6 @@ use serde_yaml::Value;
 
 use super::edit;
 
-/// Client-side apply copies a resource into an annotation, which is too small for a signed policy with 2 000 recipients.
-pub const APPLY_SIGNED: &str = "kubectl apply --server-side --force-conflicts -f";
-
-/// An upper bound for one owner's entry in `signatures`.
-const SIGNATURE_CHARS: usize = 256;
 const BYTE_ORDER_MARK: &str = "\u{feff}";
 /// The fields that a cluster adds. With them, the file could not be applied after a change of the status.
 const OF_THE_CLUSTER: [&str; 5] =
@@ -97,17 +92,6 @@ pub fn complete(file: &Path) -> Result<SignedPolicy> {
         signed.with_context(|| format!("{} is not signed: see igra policy sign --help", file.display()))?;
     ensure!(signed.lacks() == 0, "{} does not have enough owners' signatures", file.display());
     Ok(signed)
-}
-
-/// Fails if a GroupPolicy cannot hold the policy once all owners have signed it.
-pub fn check_fits(signed: &SignedPolicy) -> Result<()> {
-    let length = signed.to_yaml().chars().count() + signed.lacks() * SIGNATURE_CHARS;
-    ensure!(
-        length <= MAX_SIGNED_CHARS,
-        "the signed policy would have {length} characters, but a GroupPolicy holds {MAX_SIGNED_CHARS}, or about 5 000 \
-         recipients: remove some, or use destinations.anyone with spending limits"
-    );
-    Ok(())
 }
 
 /// Writes a signed policy, as a part of the resource if there is one. An interruption leaves the file as it was.

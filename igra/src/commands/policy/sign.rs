@@ -11,13 +11,7 @@ use serde_json::json;
 
 use crate::{
     keys::{Credentials, personal},
-    policy::{
-        Document, describe,
-        file::{self, APPLY_SIGNED},
-        group_file,
-        owner::serial_after,
-        record::Record,
-    },
+    policy::{Document, describe, file, group_file, owner::serial_after, record::Record},
     terminal::{Output, confirm, now, time},
 };
 
@@ -76,9 +70,6 @@ impl SignPolicy {
         let (destinations, network) = (&rules.destinations, signed.binding().settings.network);
         for address in destinations.allow.iter().chain(&destinations.deny).chain(&rules.successor) {
             Script::of_address(network, address).with_context(|| format!("the policy names {address:?}"))?;
-        }
-        if resource.is_some() {
-            file::check_fits(&signed)?;
         }
         let loosens = old.as_ref().map(|old| loosens(&signed, &rules, old)).transpose()?;
         let key_file = self.key.clone().or_else(|| Credentials::owner_key_for(signed.binding().group));
@@ -253,7 +244,7 @@ impl SignPolicy {
             }
             Output::Text => {
                 match is_resource {
-                    true => println!("The policy has enough signatures. Apply it: {APPLY_SIGNED} {file}"),
+                    true => println!("The policy has enough signatures. Apply it: kubectl apply -f {file}"),
                     false => println!("The policy has enough signatures. Copy {file} to each member."),
                 }
                 println!("hash of the policy  {hash}\nhash of the owners  {owners}");
