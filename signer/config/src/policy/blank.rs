@@ -23,8 +23,7 @@ const LIMITS: [&str; 11] = [
 
 /// Fails if a limit has no value. `content` is a policy that the strict parser has accepted.
 pub(super) fn check(file: &Path, content: &str) -> Result<(), Problem> {
-    let policy: Value =
-        serde_yaml::from_str(content).map_err(|error| Problem::from_yaml(file, &error))?;
+    let policy: Value = serde_yaml::from_str(content).map_err(|error| Problem::from_yaml(file, &error))?;
     match LIMITS.iter().find_map(|limit| blank(&policy, &Vec::from_iter(limit.split('.')))) {
         Some(key) => {
             Err(Problem::at(file, key.join("."), "this limit has no value: set one, or remove the key"))
