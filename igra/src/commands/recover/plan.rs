@@ -131,7 +131,7 @@ impl Plan {
         if let Some(signed) = &signed {
             check_for(signed, &group).context("pass the owners' newest policy with --policy")?;
         }
-        let files = saved.about.previous_policies.iter().filter_map(|file| parse(file));
+        let files = saved.about.previous_policies.iter().filter_map(|file| stored(file));
         let mut older = Vec::from_iter(named.into_iter().chain(signed_in(&saved.policy)).chain(files));
         older.retain(|old| {
             signed.as_ref().is_some_and(|new| precedes(old, new)) && check_for(old, &group).is_ok()
@@ -210,10 +210,10 @@ impl Plan {
 }
 
 fn signed_in(policy: &Value) -> Option<SignedPolicy> {
-    parse(policy["spec"]["signed"].as_str()?)
+    SignedPolicy::parse("".as_ref(), policy["spec"]["signed"].as_str()?.as_bytes()).ok()
 }
 
-fn parse(file: &str) -> Option<SignedPolicy> {
+fn stored(file: &str) -> Option<SignedPolicy> {
     SignedPolicy::stored("".as_ref(), file).ok()
 }
 
