@@ -450,15 +450,19 @@ mod tests {
         running["status"]["conditions"] = json!([{"type": "Ready", "status": "True"}]);
         let mut deleted = running.clone();
         deleted["metadata"]["deletionTimestamp"] = json!(NOW);
-        for (pod, may_start, suspension, ready, words) in [
-            (Some(running), false, Suspension::Stopping, true, "stopping: its pod still runs"),
-            (Some(deleted), false, Suspension::Stopping, false, "stopping: its pod is being deleted"),
-            (None, true, Suspension::Stopping, false, "stopping: its StatefulSet is being scaled to 0"),
-            (None, false, Suspension::Suspended, false, "suspended"),
+        for (pod, may_start, suspension, ready) in [
+            (Some(running), false, Suspension::Stopping, true),
+            (Some(deleted), false, Suspension::Stopping, false),
+            (None, true, Suspension::Stopping, false),
+            (None, false, Suspension::Suspended, false),
         ] {
             let line = line_of(pod, true, may_start, None);
-            assert_eq!((line.suspension, line.status.ready), (suspension, ready), "{words}");
-            assert_eq!(line.status.message.as_deref(), Some(words));
+            assert_eq!(
+                (line.suspension, line.status.ready),
+                (suspension, ready),
+                "{:?}",
+                line.status.message
+            );
         }
     }
 

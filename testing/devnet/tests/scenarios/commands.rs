@@ -19,11 +19,9 @@ const STRANGER: u8 = 23;
 async fn a_command_of_an_administrator_counts_once_at_one_member() {
     let mut world = owned().await;
     halt(&world).await;
-    for (key, words) in
-        [(COLLEAGUE, "not among the policy's `administrators`"), (STRANGER, "under `approvers`")]
-    {
+    for key in [COLLEAGUE, STRANGER] {
         let refusal = send(&world, 0, &sign(&world, 0, key, resume()).await).await;
-        assert!(refusal["message"].as_str().unwrap().contains(words), "{refusal}");
+        assert!(refusal["code"] == "forbidden" && refusal["details"]["field"] == "publicKey", "{refusal}");
     }
     let for_another_halt = Command::Resume { halt: "other".to_owned(), reason: "over".to_owned() };
     let stale = sign(&world, 0, ADMINISTRATOR, for_another_halt).await;

@@ -166,7 +166,7 @@ async fn a_guardian_is_told_if_a_stop_is_not_sure_or_not_allowed_and_can_use_tls
 
     for (trusted, options, cause) in [
         ("alpha/config.yaml", "--access anna", "TLS failed"),
-        ("proxy.crt", "--key eve/signing.key", "does not name this key under `guardians`"),
+        ("proxy.crt", "--key eve/signing.key", "(forbidden)"),
         ("proxy.crt", "--access cy", "cy/approver.key is encrypted"),
         ("proxy.crt", "--access anna", "is NOT binding: it is confirmed only by alpha"),
     ] {

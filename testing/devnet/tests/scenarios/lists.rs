@@ -46,7 +46,7 @@ async fn a_list_is_paid_once_after_a_spreadsheet_saved_it_and_after_its_source_w
         assert_eq!(pay_list(&world, file, list, "").await.unwrap()["paidEarlier"], 2);
     }
     let refusal = pay(&world, "@ 5 --id 001").await.unwrap_err();
-    assert!(refusal.contains("the source devnet has used this id"), "{refusal}");
+    assert!(refusal.contains("(id_of_other_source)"), "{refusal}");
     assert_eq!(received(&world).await, ["5", "6"]);
 
     let report = pay_list(&world, "may.csv", &list.replace("002", "003"), "--allow-repeats").await.unwrap();
@@ -92,8 +92,10 @@ async fn a_payment_is_not_made_again_under_a_second_name_of_its_source() {
     let single = pay(&world, "@ 5 --id rent --source counter").await;
     let list = pay_list(&world, "rent.csv", "id,address,amount\nrent,@,5\n", "--source counter").await;
 
-    for refusal in [single.unwrap_err(), list.unwrap_err()] {
-        assert!(refusal.contains("source devnet"), "{refusal}");
+    for (refusal, cause) in
+        [(single.unwrap_err(), "(id_of_other_source)"), (list.unwrap_err(), "source devnet")]
+    {
+        assert!(refusal.contains(cause), "{refusal}");
     }
     assert_eq!(received(&world).await, ["5"]);
     world.stop().await;

@@ -146,7 +146,7 @@ async fn an_admin_token_goes_only_to_a_url_that_is_named_and_leads_to_that_membe
         (format!("--url {}", behind.url("all")), "NAME=URL"),
         (format!("--url {}", behind.url("beta")), "NAME=URL"),
         (format!("--url beta={}", behind.url("all")), "the admin token is not sent"),
-        (format!("--url beta={}", behind.url("alpha")), "has reached alpha"),
+        (format!("--url beta={}", behind.url("alpha")), "(misdirected)"),
         (format!("--url beta={}", behind.url("old-alpha")), "calls itself alpha"),
         (format!("--url {0} --url {0}", behind.url("alpha")), "two URLs"),
     ] {

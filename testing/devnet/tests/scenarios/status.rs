@@ -8,7 +8,12 @@ use crate::world::{FUNDS, Plan, World};
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn only_a_member_with_a_kaspa_node_shows_that_the_wallet_is_empty() {
     let mut world = World::start(Plan { coins: Vec::new(), ..Plan::default() }).await;
-    until_state(&world, &[0, 1, 2], json!([false, "cannot pay: the wallet has no funds"])).await;
+    until_state(
+        &world,
+        &[0, 1, 2],
+        json!([false, format!("cannot pay: {}", igra_status::Finding::Unfunded)]),
+    )
+    .await;
 
     let (gamma, no_node) = (&mut world.fleet.signers[2], format!("grpc://{}", free_port().unwrap()));
     gamma.stop().await.unwrap();
