@@ -41,6 +41,8 @@ pub use igra_api::{EventAnswer, document};
 
 /// The largest request body, in bytes. Peers apply the same limit to the evidence of a payment request.
 pub const MAX_BODY_BYTES: usize = igra_core::MAX_EVIDENCE_BYTES;
+/// The same for a page of a payment history.
+pub(crate) const MAX_HISTORY_BYTES: usize = 2 * 1024 * 1024;
 
 /// The largest body of JSON-RPC: room for a full batch of requests with long memos, or of messages with merkle proofs.
 const MAX_BATCH_BYTES: usize = 256 * 1024;

@@ -7,6 +7,7 @@ pub(crate) mod arrivals;
 pub(crate) mod clock;
 pub(crate) mod effects;
 pub(crate) mod handle;
+pub(crate) mod history_changes;
 pub(crate) mod intake;
 pub(crate) mod last_backup;
 pub(crate) mod ledger_task;
@@ -32,6 +33,7 @@ use self::{
     clock::Clock,
     effects::Performer,
     handle::{Reading, Reply, Request, Throttle},
+    history_changes::HistoryChanges,
     last_backup::LastBackup,
     ledger_task::LedgerTask,
     logged_keys::LoggedKeys,
@@ -87,6 +89,7 @@ pub(crate) struct Signer {
     pub ledger_task: LedgerTask,
     pub reserve: ReserveReporter,
     pub last_backup: LastBackup,
+    pub history_changes: HistoryChanges,
     pub logged_keys: LoggedKeys,
     /// The inputs that result from effects, for the next turn.
     pub next_inputs: VecDeque<Input>,
@@ -193,6 +196,7 @@ impl Signer {
             self.metrics.proposal_validation.observe(start.elapsed().as_secs_f64());
         }
         let answers = self.performer.verify_for_peers(&mut step.effects);
+        self.history_changes.note(&step.writes);
         let ignored = turn.add(step, &self.metrics);
         for answer in answers {
             let _ = self.input(answer, turn);

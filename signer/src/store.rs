@@ -9,6 +9,7 @@ mod options;
 mod origin;
 mod printed;
 mod reader;
+mod recipients;
 mod syncs;
 #[cfg(test)]
 mod tests;
@@ -72,7 +73,7 @@ impl Store {
         let backup = dir.join(BACKUP_MARKER).exists();
         let syncs = Arc::new(Syncs::open(&db, dir, noted, backup)?);
         let other_volume = other_volume || (!backup && origin::is_copy(&db, dir)?);
-        Ok(Self {
+        let store = Self {
             db: Arc::new(db),
             dir: dir.into(),
             identity: expected.clone(),
@@ -80,7 +81,9 @@ impl Store {
             warnings: StoreWarnings { backup, other_volume },
             is_behind: dir.join(BEHIND_MARKER).exists(),
             replaces_original: fs::read(dir.join(BACKUP_MARKER)).is_ok_and(|content| content == REPLACES),
-        })
+        };
+        store.check_recipients()?;
+        Ok(store)
     }
 
     /// The indications that the database may be an older copy, and so may lack signing records.
@@ -134,7 +137,10 @@ impl Store {
         for row in rows {
             let family = self.family(row.family);
             match row.value {
-                Some(value) => batch.put_cf(family, row.key, value),
+                Some(value) => {
+                    self.index_recipient(&mut batch, row.family, &row.key, &value);
+                    batch.put_cf(family, row.key, value);
+                }
                 None => batch.delete_cf(family, row.key),
             }
         }
@@ -181,7 +187,7 @@ impl Store {
 }
 
 fn family_names() -> impl Iterator<Item = &'static str> {
-    Family::ALL.into_iter().map(Family::name).chain([ledger::FAMILY])
+    Family::ALL.into_iter().map(Family::name).chain([ledger::FAMILY, recipients::FAMILY])
 }
 
 impl fmt::Debug for Store {

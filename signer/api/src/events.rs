@@ -15,6 +15,23 @@ use crate::{
     values::{Amount, Open, is_default},
 };
 
+/// The body of `POST /v1/search`.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema, new)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct Search {
+    /// At most 3 000 addresses.
+    #[schemars(length(max = Search::MOST_RECIPIENTS))]
+    pub recipients: Vec<String>,
+    /// The `next` value of the previous page.
+    pub after: Option<EventKey>,
+}
+
+impl Search {
+    /// The most addresses in one search.
+    pub const MOST_RECIPIENTS: usize = 3_000;
+}
+
 /// The query of `GET /v1/events`.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]

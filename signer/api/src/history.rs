@@ -23,6 +23,10 @@ pub struct HistoryQuery {
     /// If `true`, include the amount and the recipient of each payment
     #[serde(default, skip_serializing_if = "is_default")]
     pub amounts: bool,
+    /// The `cursor` from the first page of an earlier export. The pages may then omit requests that have not changed
+    #[serde(default, skip_serializing_if = "is_default")]
+    #[new(default)]
+    pub since: Option<String>,
 }
 
 /// A page of the group's payment history.
@@ -49,6 +53,11 @@ pub struct HistoryPage {
     pub moved: bool,
     /// The value of `after` for the next page. Null on the last page.
     pub next: Option<EventKey>,
+    /// The value of `since` for a later export from this member. After a restart or 100 000 changes, the member ignores
+    /// the cursor and returns the whole history.
+    #[serde(default)]
+    #[new(default)]
+    pub cursor: Option<String>,
 }
 
 /// The body of `POST /v1/predecessor/history`.

@@ -20,8 +20,8 @@ use crate::{
     EventQuery, FeedPage, FeedQuery, GroupAnswer, HaltAnswer, Health, HistoryComplete, HistoryPage,
     HistoryQuery, HistoryUpload, Identity, ImportReceipt, LastBackup, Lookup, PolicyAnswer,
     PolicyConfirmation, ProvisionalPage, ProvisionalQuery, Receipt, RequestImport, RequestQuery,
-    RulingReceipt, RulingReceipts, Rulings, SavedStop, Seal, SealRequest, Simulated, Stops, StoreCopy,
-    SuccessorConfirmation, UnpaidIds, Verbatim, WalletActivity, WalletAnswer,
+    RulingReceipt, RulingReceipts, Rulings, SavedStop, Seal, SealRequest, Search, Simulated, Stops,
+    StoreCopy, SuccessorConfirmation, UnpaidIds, Verbatim, WalletActivity, WalletAnswer,
 };
 
 /// Defines a constant for each route, and [`all`]. After its path, a route has its [`Callers`] and its [`Priority`].
@@ -58,6 +58,8 @@ routes! {
     REQUEST: GET "/v1/request", With(Read), Read, RequestQuery => EventAnswer;
     /// Returns those of many payment requests that this member has
     LOOKUP: POST "/v1/lookup", With(Read), Read, Lookup => EventPage;
+    /// Lists the final payments to the given addresses or to unknown recipients, and all open and closed requests. It may list other final requests too
+    SEARCH: POST "/v1/search", With(Read), Read, Search => EventPage;
     /// Lists final payments, fees and deposits, in chain order
     FEED: GET "/v1/feed", With(Read), Read, FeedQuery => FeedPage;
     /// Lists payments and deposits before they are final, and shows which of them were undone

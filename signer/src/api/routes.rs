@@ -33,14 +33,21 @@ use axum::{
     Json, Router,
     extract::{DefaultBodyLimit, FromRef, Request, State},
     handler::Handler,
-    middleware::from_fn,
+    http::StatusCode,
+    middleware::{from_fn, map_response},
+    response::{IntoResponse, Response},
     routing::{MethodFilter, on},
 };
-use igra_api::routes::{self, Callers, Priority, Route};
+use igra_api::{
+    ErrorCode,
+    routes::{self, Callers, Priority, Route},
+};
 use serde_json::Value;
 
 use super::{
-    Api, page,
+    Api,
+    error::ApiError,
+    page,
     server::{
         auth::{self, AuthError},
         tls,
@@ -68,6 +75,7 @@ pub(super) fn router() -> Router<Shared> {
         serve(routes::SIGNED_STATE, signed_request_state::show),
         serve(routes::RPC, rpc::serve),
         serve(routes::EVENTS, events::list),
+        with_body_limit(events::MAX_SEARCH_BYTES, serve(routes::SEARCH, events::search)),
         serve(routes::EVENT, events::event),
         serve(routes::REQUEST, events::request),
         serve(routes::FEED, feed::list),
@@ -93,11 +101,13 @@ pub(super) fn router() -> Router<Shared> {
         serve(routes::UNPAID, unpaid::declare),
         serve(routes::HISTORY, history::history),
         serve(routes::CONFIRM_SUCCESSOR, history::confirm_successor),
-        serve(routes::GIVE_HISTORY, history::import_history),
+        with_body_limit(super::MAX_HISTORY_BYTES, serve(routes::GIVE_HISTORY, history::import_history)),
         serve(routes::HISTORY_KNOWN, history::declare_complete),
         serve(routes::RELEASE_PREDECESSOR, admin_commands::release_predecessor),
-        serve(routes::CONFIRM_POLICY, confirm_policy::confirm)
-            .layer(DefaultBodyLimit::max(confirm_policy::MAX_BODY_BYTES)),
+        with_body_limit(
+            confirm_policy::MAX_BODY_BYTES,
+            serve(routes::CONFIRM_POLICY, confirm_policy::confirm),
+        ),
         serve(routes::SEAL_BACKUP, backups::seal),
         serve(routes::NOTE_BACKUP, backups::note),
         serve(routes::TOKENS, backups::tokens),
@@ -128,6 +138,20 @@ fn serve<In, Out, T: 'static>(route: Route<In, Out>, handler: impl Handler<T, Sh
         request.extensions_mut().insert(caller);
         Ok::<_, AuthError>(handler.call(request, Shared(api.0, priority)).await)
     })
+}
+
+/// Gives a route its own limit in place of [`super::MAX_BODY_BYTES`], and lets the refusal name that.
+fn with_body_limit(bytes: usize, route: Router<Shared>) -> Router<Shared> {
+    let name_limit = move |response: Response| async move {
+        if response.status() != StatusCode::PAYLOAD_TOO_LARGE {
+            return response;
+        }
+        let message = format!("the body is larger than {} KiB", bytes / 1024);
+        ApiError::new(response.status(), ErrorCode::BodyTooLarge, message)
+            .with("allowedBytes", bytes)
+            .into_response()
+    };
+    route.layer(DefaultBodyLimit::max(bytes)).layer(map_response(name_limit))
 }
 
 fn serve_unguarded<In, Out, T: 'static>(

@@ -43,8 +43,9 @@ use crate::{
     reserve::{SharedReserve, watcher},
     runtime::handle::{ApiHandle, Queues},
     runtime::{
-        Signer, Turn, arrivals::Arrivals, clock::Clock, effects::Performer, last_backup::LastBackup,
-        ledger_task::LedgerTask, observer::observer, reserve::ReserveReporter, submitting::submitting,
+        Signer, Turn, arrivals::Arrivals, clock::Clock, effects::Performer, history_changes::HistoryChanges,
+        last_backup::LastBackup, ledger_task::LedgerTask, observer::observer, reserve::ReserveReporter,
+        submitting::submitting,
     },
     store::{Identity, Store, StoreError},
     watched_file::FileWatcher,
@@ -247,6 +248,7 @@ async fn assemble(
     }
     let (ledger_task, keeping) = LedgerTask::new(ledger, disk.clone(), metrics.clone());
     tasks.spawn("the ledger writer", keeping);
+    tasks.spawn("the index of recipients", store.clone().complete_recipients());
     let access = access(&config, &mut tasks, reports.clone(), &metrics);
     let access = if rules.signed.is_some() { Access::WithoutOrders(Box::new(access)) } else { access };
     let (newest, newest_rules) = watch::channel(rules.clone());
@@ -288,6 +290,7 @@ async fn assemble(
     };
     let mut signer = Signer {
         last_backup: LastBackup::read(&config.data_dir, &metrics),
+        history_changes: HistoryChanges::new(),
         coordinator,
         store,
         performer,

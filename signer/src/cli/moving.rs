@@ -14,6 +14,7 @@ use igra_core::{ClosedEvent, Ignored, Incomplete, PastEvent};
 use igra_events::history::Line;
 use igra_group::GroupId;
 
+use crate::api::MAX_HISTORY_BYTES;
 use crate::cli::{
     admin_commands::{AdminCommand, Status, part, show},
     connect::{ApiRefusal, SignerClient, Target},
@@ -138,10 +139,10 @@ pub(super) struct Requests {
     file: PathBuf,
 }
 
-/// The most finished requests in one API call.
-const AT_ONCE: usize = 80;
-/// The most cancelled, expired or denied requests in one API call. They are larger, because a cancel has a reason.
-const CLOSED_AT_ONCE: usize = 5;
+/// The approximate size of the lines in one API call. The call also spells out the fields that a line may omit.
+const BATCH_BYTES: usize = MAX_HISTORY_BYTES / 4;
+/// The main loop takes one call as one input, and a closed request costs it more than a finished one.
+const CLOSED_AT_ONCE: usize = 200;
 
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum ImportScope {
@@ -155,6 +156,8 @@ enum ImportScope {
 struct ImportBatch {
     events: Vec<PastEvent>,
     closed: Vec<ClosedEvent>,
+    /// The size of the waiting lines.
+    bytes: usize,
     counts: (u64, u64),
 }
 
@@ -306,10 +309,10 @@ async fn import(
     let mut lines = lines.lines().enumerate().map(|(index, line)| {
         let line = line.with_context(|| format!("could not read {shown}"))?;
         let number = index + 1;
-        serde_json::from_str::<Line>(&line)
-            .with_context(|| format!("line {number} of {shown} is not a valid line of a history file"))
+        let invalid = || format!("line {number} of {shown} is not a valid line of a history file");
+        anyhow::Ok((serde_json::from_str::<Line>(&line).with_context(invalid)?, line.len()))
     });
-    let Some(Line::First { history_of, sources, moved }) = lines.next().transpose()? else {
+    let Some((Line::First { history_of, sources, moved }, _)) = lines.next().transpose()? else {
         bail!("{shown} is not the output of `igra-signer successor history`");
     };
     let group = signer.group().await?.typed;
@@ -321,7 +324,9 @@ async fn import(
     }
     let mut waiting = ImportBatch::default();
     for line in lines {
-        match line? {
+        let (line, bytes) = line?;
+        waiting.bytes += bytes;
+        match line {
             Line::Event(event) if wanted == ImportScope::All || event.ended.daa_score == 0 => {
                 waiting.events.push(event)
             }
@@ -351,7 +356,7 @@ async fn import(
             }
             Line::First { .. } => bail!("{shown} contains two histories"),
         }
-        if waiting.events.len() == AT_ONCE || waiting.closed.len() == CLOSED_AT_ONCE {
+        if waiting.bytes >= BATCH_BYTES || waiting.closed.len() == CLOSED_AT_ONCE {
             waiting.send(signer, reason).await?;
         }
     }
@@ -397,6 +402,7 @@ async fn upload(
 impl ImportBatch {
     async fn send(&mut self, signer: &mut SignerClient, reason: &str) -> anyhow::Result<()> {
         let (events, closed) = (std::mem::take(&mut self.events), std::mem::take(&mut self.closed));
+        self.bytes = 0;
         self.counts.0 += events.len() as u64;
         self.counts.1 += closed.len() as u64;
         if !closed.is_empty() {

@@ -245,7 +245,11 @@ impl Ledger {
             }
             None => requested,
         };
-        let end = StoredEnd { transaction: named.transaction, payment };
+        let end = StoredEnd {
+            transaction: named.transaction,
+            is_payment: named.kind == FeedItemKind::Paid,
+            payment,
+        };
         Ok(self.of_event(named, &event, asked, Some(&end)))
     }
 }

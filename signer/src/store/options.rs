@@ -76,7 +76,7 @@ pub(super) fn family(name: &str, cache: &Cache) -> Options {
     blocks.set_partition_filters(true);
     blocks.set_pin_top_level_index_and_filter(true);
     blocks.set_pin_l0_filter_and_index_blocks_in_cache(true);
-    if !IN_ORDER.map(Family::name).contains(&name) {
+    if !IN_ORDER.map(Family::name).contains(&name) && name != super::recipients::FAMILY {
         // Most lookups are for a request's tombstone, and find none. So the write buffer has a filter too.
         // `SIGNERS_FILTER` in the devnet's synthetic histories repeats these bits per key.
         blocks.set_bloom_filter(10.0, false);

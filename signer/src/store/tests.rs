@@ -13,7 +13,7 @@ use igra_group::{Depths, GroupId, Network, Sompi};
 
 use super::{BACKUP_MARKER, Identity, SCHEMA, Store, StoreError, Terms, reader::while_unchanged};
 
-fn identity() -> Identity {
+pub(super) fn identity() -> Identity {
     let group = GroupId::from_bytes([7; 32]);
     Identity {
         network: Network::Simnet,
@@ -29,7 +29,7 @@ fn terms() -> Terms {
     Terms { quorum: 2, depths: Depths::default(), dust_sompi: Sompi(10) }
 }
 
-fn row(family: Family, key: &[u8], value: Option<&[u8]>, promise: bool) -> Row {
+pub(super) fn row(family: Family, key: &[u8], value: Option<&[u8]>, promise: bool) -> Row {
     Row { family, key: key.to_vec(), value: value.map(<[u8]>::to_vec), promise }
 }
 

@@ -7,7 +7,7 @@ pub mod other_ids;
 use std::collections::{BTreeSet, HashMap, HashSet};
 
 use anyhow::{Result, ensure};
-use igra_api::{EventAnswer, EventQuery};
+use igra_api::{EventAnswer, EventQuery, Refusal, Search, routes};
 use igra_core::SessionState;
 use igra_events::{Request, event_key};
 
@@ -18,7 +18,7 @@ use super::{
     results::Fate,
 };
 use crate::{
-    connect::Signer,
+    connect::{Signer, first_answer},
     payments::{
         follow::{moves_same_money, read_events},
         payer::Payer,
@@ -134,7 +134,7 @@ pub async fn in_history(payments: &[ListPayment], signers: &mut [Signer]) -> Res
         Some((*line, problem(&request.id, old)))
     };
     let (mut problems, mut nameless) = (Vec::new(), BTreeSet::new());
-    each_event(signers, |event| {
+    each_event(signers, &Vec::from_iter(addresses.iter().copied().cloned()), |event| {
         problems.extend(repeat(event));
         let may_be_ours = event.recipient.as_ref().is_none_or(|to| addresses.contains(to));
         if may_be_ours && event.id.is_none() && event.transaction.is_some() {
@@ -162,18 +162,26 @@ pub async fn in_history(payments: &[ListPayment], signers: &mut [Signer]) -> Res
     Ok(problems)
 }
 
-/// Visits the requests that are not void. One member suffices for the final ones, but may have missed open ones.
-async fn each_event(signers: &mut [Signer], mut seen: impl FnMut(&EventAnswer)) -> Result<()> {
+/// Visits the requests that are not void, and may be to these addresses. One member suffices for the final ones, but may
+/// have missed open ones.
+async fn each_event(
+    signers: &mut [Signer],
+    addresses: &[String],
+    mut seen: impl FnMut(&EventAnswer),
+) -> Result<()> {
     let mut has_final_ones = false;
+    let mut unless_void = |event: EventAnswer| {
+        if event.state != SessionState::Void {
+            seen(&event);
+        }
+    };
     for member in signers.chunks_mut(1) {
-        let query = if has_final_ones { EventQuery::open } else { EventQuery::all };
-        let unless_void = |event: EventAnswer| {
-            if event.state != SessionState::Void {
-                seen(&event);
-            }
+        let read = match has_final_ones {
+            true => read_events(member, EventQuery::open, usize::MAX, &mut unless_void).await.map(drop),
+            false => search(member, addresses, &mut unless_void).await,
         };
-        match read_events(member, query, usize::MAX, unless_void).await {
-            Ok(_) => has_final_ones = true,
+        match read {
+            Ok(()) => has_final_ones = true,
             Err(error) => Progress::new().warn(format!("{error:#}")),
         }
     }
@@ -181,6 +189,31 @@ async fn each_event(signers: &mut [Signer], mut seen: impl FnMut(&EventAnswer)) 
         has_final_ones,
         "nothing was sent, because no member returned its payment history: run the command again"
     );
+    Ok(())
+}
+
+async fn search(
+    member: &mut [Signer],
+    addresses: &[String],
+    mut each: impl FnMut(EventAnswer),
+) -> Result<()> {
+    for some in addresses.chunks(Search::MOST_RECIPIENTS) {
+        let mut search = Search::new(some.to_vec(), None);
+        loop {
+            let page = match first_answer(member, routes::SEARCH, &search).await {
+                // A member of 0.4 can only list everything.
+                Err(error) if error.downcast_ref().is_some_and(|it: &Refusal| it.status == 404) => {
+                    return read_events(member, EventQuery::all, usize::MAX, each).await.map(drop);
+                }
+                page => page?,
+            };
+            page.events.into_iter().for_each(&mut each);
+            search.after = page.next;
+            if page.next.is_none() {
+                break;
+            }
+        }
+    }
     Ok(())
 }
 

@@ -124,6 +124,19 @@ rows! {
 }
 
 impl Row {
+    /// The key in [`Family::Meta`] that each start writes with a new value.
+    pub const EPOCH_KEY: &[u8] = EPOCH;
+
+    /// The request whose line in the payment history this row may change.
+    pub fn history_key(&self) -> Option<EventKey> {
+        let key = match self.family {
+            Family::Tombstone | Family::Ring => &self.key,
+            Family::Chain => self.key.strip_prefix(&[REQUEST_STOPS])?,
+            _ => return None,
+        };
+        key.try_into().ok().map(EventKey::from_bytes)
+    }
+
     /// An entry of the audit log. It is in the same batch as the fact that it reports, so it is as durable as that
     /// fact.
     pub(crate) fn audit_entry(number: u64, value: Vec<u8>) -> Self {

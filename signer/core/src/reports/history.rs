@@ -63,7 +63,35 @@ impl<R: Rules> Coordinator<R> {
 
     /// One page of the requests that this group has paid or voided, by event key, for the successor.
     pub fn ended_events(&self, after: Option<EventKey>, limit: usize) -> Vec<EndedEvent> {
-        let sure = self.archive.tombstones_after(after, limit);
+        self.with_unsure(&self.archive.tombstones_after(after, limit), after, limit)
+    }
+
+    /// Like [`Self::past_events`] and [`Self::closed_events`], but of the stored requests only those in `changed`.
+    pub fn changed_events(
+        &self,
+        changed: &BTreeSet<EventKey>,
+        after: Option<EventKey>,
+        limit: usize,
+    ) -> (Vec<PastEvent>, Vec<ClosedEvent>) {
+        let changed = || changed.range(keys_after(after));
+        let ended = changed().filter_map(|event| Some((*event, self.archive.tombstone(event)?)));
+        let closed = changed().filter_map(|event| Some((*event, self.archive.closed(event)?)));
+        let ended = self.with_unsure(&Vec::from_iter(ended.take(limit)), after, limit);
+        (self.with_payments(ended), self.with_ruled_out(closed.take(limit).collect(), after, limit))
+    }
+
+    /// Until this is true, the stops of any void request may change without a new row.
+    pub fn has_read_all_stops(&self) -> bool {
+        !self.audit.has_unread_stops()
+    }
+
+    /// Adds the requests whose outcome is uncertain to a page of tombstones.
+    fn with_unsure(
+        &self,
+        sure: &[(EventKey, Tombstone)],
+        after: Option<EventKey>,
+        limit: usize,
+    ) -> Vec<EndedEvent> {
         let page_end = sure.last().filter(|_| sure.len() == limit).map(|(event, _)| *event);
         // The successor must not pay a request whose outcome is uncertain either. Some of these requests are only on
         // disk.
@@ -89,6 +117,10 @@ impl<R: Rules> Coordinator<R> {
 
     /// The same as [`Self::ended_events`], with the amounts, the recipients and the stops that this signer knows.
     pub fn past_events(&self, after: Option<EventKey>, limit: usize) -> Vec<PastEvent> {
+        self.with_payments(self.ended_events(after, limit))
+    }
+
+    fn with_payments(&self, ended: Vec<EndedEvent>) -> Vec<PastEvent> {
         let with_payment = |ended: EndedEvent| {
             let tombstone = self.archive.tombstone(&ended.event).filter(|it| it.kind == ProposalKind::Pay);
             let payment = tombstone.and_then(|tombstone| tombstone.payment);
@@ -98,7 +130,7 @@ impl<R: Rules> Coordinator<R> {
                 (ended.kind == ProposalKind::Void).then(|| self.facts().stops_of(&ended.event)).flatten();
             PastEvent { ended, recipient, amount_sompi: payment.map(|it| it.amount.0.to_string()), stops }
         };
-        self.ended_events(after, limit).into_iter().map(with_payment).collect()
+        ended.into_iter().map(with_payment).collect()
     }
 
     /// The DAA score up to which this signer knows every paid or voided request.
@@ -122,6 +154,15 @@ impl<R: Rules> Coordinator<R> {
     /// duplicates one that another source sent under the same id, its cancel is omitted. Otherwise a signer that
     /// imports the page would void the duplicate.
     pub fn closed_events(&self, after: Option<EventKey>, limit: usize) -> Vec<ClosedEvent> {
+        self.with_ruled_out(self.archive.closed_after(after, limit), after, limit)
+    }
+
+    fn with_ruled_out(
+        &self,
+        closed: Vec<(EventKey, Closed)>,
+        after: Option<EventKey>,
+        limit: usize,
+    ) -> Vec<ClosedEvent> {
         // Cancelled and expired requests stay open while they wait for their void, which can take a week.
         let ruled_out = self.events.sessions.range(keys_after(after)).filter_map(|(event, session)| {
             let (payload, first_seen) = (session.event.payment.payload, session.seen);
@@ -135,7 +176,7 @@ impl<R: Rules> Coordinator<R> {
             })
         });
         let mut events: BTreeMap<EventKey, ClosedEvent> = ruled_out.take(limit).collect();
-        for (event, note) in self.archive.closed_after(after, limit) {
+        for (event, note) in closed {
             let Closed { payload, seen: first_seen, objection, denial, .. } = note;
             let cancelled = objection.cancelled.filter(|_| denial.code != DenialCode::IdOfOtherSource);
             events.entry(event).or_insert(ClosedEvent { event, payload, first_seen, cancelled });

@@ -34,6 +34,7 @@ pub struct StoredTransaction {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StoredEnd {
     pub transaction: TransactionId,
+    pub is_payment: bool,
     /// The payment, unless the request is known only from a payment history.
     pub payment: Option<Payment>,
 }
@@ -107,7 +108,7 @@ impl StoredEnd {
 
     /// Decodes the value that is stored under an event key in [`Family::Tombstone`].
     pub fn read(value: &[u8]) -> Option<Self> {
-        let Tombstone { transaction, payment, .. } = decode(value)?;
-        Some(Self { transaction, payment })
+        let Tombstone { transaction, kind, payment, .. } = decode(value)?;
+        Some(Self { transaction, is_payment: kind == ProposalKind::Pay, payment })
     }
 }

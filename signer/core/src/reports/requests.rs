@@ -105,11 +105,15 @@ impl<R: Rules> Coordinator<R> {
 
     /// At most `limit` payment requests, in ascending order of their event keys, after the given key.
     pub fn sessions(&self, after: Option<EventKey>, limit: usize) -> Vec<SessionView> {
-        let live = self.facts().open_keys(keys_after(after), limit).into_iter();
-        let finished = self.archive.tombstones_after(after, limit).into_iter().map(|(event, _)| event);
-        let closed = self.archive.closed_after(after, limit).into_iter().map(|(event, _)| event);
-        let events: BTreeSet<EventKey> = live.chain(finished).chain(closed).collect();
+        let mut events = self.open_and_closed_keys(after, limit);
+        events.extend(self.archive.tombstones_after(after, limit).into_iter().map(|(event, _)| event));
         events.iter().take(limit).filter_map(|event| self.session(event)).collect()
+    }
+
+    /// The first `limit` keys of open requests after the given key, and as many of closed ones.
+    pub fn open_and_closed_keys(&self, after: Option<EventKey>, limit: usize) -> BTreeSet<EventKey> {
+        let closed = self.archive.closed_after(after, limit).into_iter().map(|(event, _)| event);
+        self.facts().open_keys(keys_after(after), limit).into_iter().chain(closed).collect()
     }
 
     /// The same as [`Coordinator::sessions`], but without final or closed requests.

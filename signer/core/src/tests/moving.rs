@@ -664,6 +664,28 @@ fn a_history_with_amounts_uses_up_the_volumes_of_a_new_member_and_is_exported_un
 }
 
 #[test]
+fn a_page_of_changes_has_exactly_its_part_of_the_history() {
+    let mut signer = successor();
+    signer.take(Input::Chain(tip_at(9_000_000)));
+    let paid = |number: u8| crate::PastEvent {
+        stops: None,
+        ended: EndedEvent {
+            event: EventKey::from_bytes([number; 32]),
+            transaction: id(number),
+            kind: ProposalKind::Pay,
+            daa_score: 50,
+        },
+        recipient: event(1).payment.recipient.to_address(igra_group::Network::Simnet),
+        amount_sompi: Some("500000000".to_owned()),
+    };
+    signer.take(Input::PastEvents { events: (1..=20).map(paid).collect(), reason: "a backup".to_owned() });
+    let core = &signer.coordinator;
+
+    let changed = BTreeSet::from([2, 5, 9, 11, 99].map(|number| EventKey::from_bytes([number; 32])));
+    assert_eq!(core.changed_events(&changed, changed.first().copied(), 2), (vec![paid(5), paid(9)], vec![]));
+}
+
+#[test]
 fn an_end_that_is_only_disputed_in_a_history_is_refused_but_not_called_void() {
     let mut signer = successor();
     let disputed =

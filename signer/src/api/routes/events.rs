@@ -6,12 +6,14 @@ use axum::{
     extract::{Path, Query, State, rejection::QueryRejection},
     response::{IntoResponse, Response},
 };
-use igra_api::{ErrorCode, EventAnswer, EventPage, EventQuery, Lookup, RequestQuery, RequestStop};
+use igra_api::{ErrorCode, EventAnswer, EventPage, EventQuery, Lookup, RequestQuery, RequestStop, Search};
 use igra_core::{SessionState, SessionView, SourceName};
 use igra_events::Submission;
-use igra_tx::EventKey;
+use igra_tx::{EventKey, Script};
+use tokio::task::spawn_blocking;
 
 use super::{authorized::Authorized, body::read};
+use crate::runtime::handle::Reading;
 use crate::{
     api::{
         Api,
@@ -23,6 +25,7 @@ use crate::{
 };
 
 const DEFAULT_PAGE: usize = 50;
+pub(super) const MAX_SEARCH_BYTES: usize = 256 * 1024;
 const UNKNOWN_STOPS: &str = "This id is void, so it can never be paid. This member does not know whether somebody \
                              has stopped the request, so do not request the payment again before you know.";
 
@@ -161,6 +164,30 @@ pub(crate) async fn list(
     let more = sessions.len() > limit;
     sessions.truncate(limit);
     let next = sessions.last().filter(|_| more).map(|session| session.event);
+    Ok(Json(EventPage::new(without_outputs(&api, sessions).await, next)))
+}
+
+pub(crate) async fn search(Authorized { api, body, .. }: Authorized) -> Result<Json<EventPage>, ApiError> {
+    let Search { recipients, after, .. } = read(&body, "{\"recipients\": [ADDRESS, …], \"after\": KEY}")?;
+    let malformed = |message: String| ApiError::malformed(message).with("field", "recipients");
+    if recipients.len() > Search::MOST_RECIPIENTS {
+        return Err(malformed(format!("a search can have at most {} addresses", Search::MOST_RECIPIENTS)));
+    }
+    let scripts = recipients.iter().map(|address| Script::of_address(api.identity.network, address));
+    let scripts = scripts.collect::<Result<Vec<_>, _>>().map_err(|error| malformed(error.to_string()))?;
+    let limit = EventQuery::LARGEST_PAGE;
+    // The index is read second, so that it has each request that has stopped being open.
+    let unpaid =
+        api.handle.run(move |it, _| (it.coordinator.open_and_closed_keys(after, limit), it.store.clone()));
+    let (mut keys, store) = unpaid.await?;
+    let paid = spawn_blocking(move || store.payments_to(&scripts, after, limit)).await.ok().flatten();
+    let page = api.handle.read(move |Reading { coordinator: core, .. }| {
+        // Until the index is complete, any payment may be to these recipients.
+        keys.extend(paid.unwrap_or_else(|| core.sessions(after, limit).iter().map(|it| it.event).collect()));
+        let sessions = keys.iter().take(limit).filter_map(|key| core.session(key)).collect();
+        (sessions, keys.iter().nth(limit - 1).copied())
+    });
+    let (sessions, next) = page.await?;
     Ok(Json(EventPage::new(without_outputs(&api, sessions).await, next)))
 }
 

@@ -21,7 +21,6 @@ use crate::api::{
         events::event_key,
     },
 };
-use crate::runtime::handle::Reading;
 
 /// The default page size. A page of this size also fits into the body of one request.
 const USUAL_PAGE: usize = 100;
@@ -47,19 +46,24 @@ pub(crate) async fn history(
     let query = query
         .ok()
         .filter(|query| query.limit.is_none_or(|limit| (1..=HistoryQuery::LARGEST_PAGE).contains(&limit)));
-    let Query(HistoryQuery { after, limit, amounts, .. }) = query.ok_or_else(|| {
+    let Query(HistoryQuery { after, limit, amounts, since, .. }) = query.ok_or_else(|| {
         let largest = HistoryQuery::LARGEST_PAGE;
-        let message =
-            format!("the query accepts only after=KEY, amounts=true, and a limit from 1 to {largest}");
+        let message = format!(
+            "the query accepts only after=KEY, amounts=true, since=CURSOR, and a limit from 1 to {largest}"
+        );
         ApiError::malformed(message)
     })?;
     let (after, limit) =
         (after.map(|key| event_key(&key, "after")).transpose()?, limit.unwrap_or(USUAL_PAGE));
-    let page = api.handle.read(move |Reading { coordinator: core, .. }| {
-        (core.knows_ended_through(), core.past_events(after, limit + 1), core.closed_events(after, limit + 1))
+    let page = api.handle.run(move |signer, _| {
+        let (core, history_changes) = (&signer.coordinator, &signer.history_changes);
+        let lists = match since.and_then(|cursor| history_changes.since(&cursor)) {
+            Some(changed) => core.changed_events(&changed, after, limit + 1),
+            None => (core.past_events(after, limit + 1), core.closed_events(after, limit + 1)),
+        };
+        (core.knows_ended_through(), lists, core.has_read_all_stops().then(|| history_changes.cursor()))
     });
-    let (through, mut events, mut closed) = page.await?;
-    // Amounts are optional, because with them a default page would not fit into the body of a request.
+    let (through, (mut events, mut closed), cursor) = page.await?;
     events.iter_mut().filter(|_| !amounts).for_each(|past| *past = past.ended.into());
     let ended = events.iter().map(|past| past.ended.event);
     let keys: BTreeSet<EventKey> = ended.chain(closed.iter().map(|closed| closed.event)).collect();
@@ -69,7 +73,9 @@ pub(crate) async fn history(
     let (through, incomplete) = (through.ok(), through.err());
     let view = api.handle.group().await?;
     let (group, sources, moved) = (view.group, view.known_sources, view.history.migrated);
-    Ok(Json(HistoryPage::new(group, through, incomplete, events, closed, sources, moved, next)))
+    let mut page = HistoryPage::new(group, through, incomplete, events, closed, sources, moved, next);
+    page.cursor = cursor;
+    Ok(Json(page))
 }
 
 /// Imports a page of the payment history of the group's predecessor, or of this group.

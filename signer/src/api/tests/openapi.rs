@@ -109,7 +109,9 @@ fn samples(name: &str, schema: &Value) -> Vec<(String, bool)> {
             Vec::from(values.map(|(value, is_valid)| (value.to_string(), is_valid)))
         }
         Some("boolean") => vec![("true".to_owned(), true), ("1".to_owned(), false)],
-        Some("string") if ["after", "event", "id", "proposals", "source"].contains(&name) => Vec::new(),
+        Some("string") if ["after", "event", "id", "proposals", "since", "source"].contains(&name) => {
+            Vec::new()
+        }
         _ => panic!("{name} is neither an integer, a boolean nor a known text: {schema}"),
     }
 }
