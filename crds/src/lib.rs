@@ -38,8 +38,8 @@ pub use payment::{ApprovalSpec, PaymentRequest, PaymentRequestSpec, PaymentReque
 pub use pod::{PodSettings, PodUser, ResourceAmounts, ResourcesSpec};
 pub use policy::{
     AmountSpec, ApiSourceSpec, ApproverSchemeName, ApproverSpec, BatchSpec, ConsolidateSpec,
-    DestinationsSpec, FeeSpec, GroupPolicy, GroupPolicySpec, InternalFeesSpec, ScopeName, SourceSpec,
-    VolumeSpec, WindowSpec,
+    DestinationsSpec, FeeSpec, GroupPolicy, GroupPolicySpec, InternalFeesSpec, MAX_SIGNED_CHARS, ScopeName,
+    SourceSpec, VolumeSpec, WindowSpec,
 };
 pub use references::{KaspaNodeSpec, LocalRef};
 pub use schema::{definitions, generated_files};

@@ -13,6 +13,11 @@ use serde::{Deserialize, Serialize};
 
 use crate::{GroupPolicyStatus, HyperlaneSpec, LayerZeroSpec, rules};
 
+/// The limit of `spec.signed`. A member's ConfigMap holds this text and the unsigned policy, within 1 MiB.
+pub const MAX_SIGNED_CHARS: usize = 400_000;
+/// More than fit into a signed policy, and few enough for the API server's limit on the cost of a validation rule.
+const MAX_ADDRESSES: usize = 6_000;
+
 /// The rules for a group's payments: what the group may pay, and who may request payments. Amounts are in KAS, written
 /// as quoted strings such as "12.5". An empty policy allows no payments.
 #[serde_with::skip_serializing_none]
@@ -97,7 +102,7 @@ pub struct GroupPolicySpec {
     pub restrictions: Restrictions,
     /// A copy of these rules with the signatures of the group's owners, written by `igra policy sign`. A member whose
     /// key is pinned to owners enforces only this copy. The policy is invalid if the other fields differ from it.
-    #[schemars(length(max = 400_000))]
+    #[schemars(length(max = MAX_SIGNED_CHARS))]
     pub signed: Option<String>,
 }
 
@@ -168,7 +173,7 @@ pub enum ScopeName {
 pub struct DestinationsSpec {
     /// The addresses that the group may pay. If this list is empty and `anyone` is not true, the group pays nobody.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[schemars(length(max = 256), inner(length(max = 90)))]
+    #[schemars(length(max = MAX_ADDRESSES), inner(length(max = 90)))]
     #[x_kube(merge_strategy = ListMerge::Set, validation = rules::addresses())]
     pub allow: Vec<String>,
     /// If true, the group may pay any address that is not in `deny`. Cannot be combined with `allow`. Add a spending
@@ -177,13 +182,13 @@ pub struct DestinationsSpec {
     pub anyone: bool,
     /// The addresses that the group never pays. This list takes precedence over `allow` and `anyone`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[schemars(length(max = 256), inner(length(max = 90)))]
+    #[schemars(length(max = MAX_ADDRESSES), inner(length(max = 90)))]
     #[x_kube(merge_strategy = ListMerge::Set, validation = rules::addresses())]
     pub deny: Vec<String>,
     /// An address book for addresses that may be paid, as `name: address`. Approvers see the name next to the address,
     /// and `igra pay` accepts the name in place of the address.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    #[schemars(extend("maxProperties" = 256))]
+    #[schemars(extend("maxProperties" = MAX_ADDRESSES))]
     pub names: BTreeMap<String, String>,
 }
 

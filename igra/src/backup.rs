@@ -1,7 +1,9 @@
 //! Backups and histories, which `backup`, `recover` and `move` share.
 
+pub mod base;
 pub mod history;
 pub mod hold;
+pub mod layout;
 pub mod location;
 pub mod port;
 pub mod saved;
@@ -10,8 +12,9 @@ mod tests;
 
 pub use history::{History, temporary_file};
 pub use hold::{AwaitedPolicy, Hold};
+pub use layout::Damaged;
 pub use location::{BackupLocation, bucket_of};
-pub use saved::{About, Damaged, Followed, Saved};
+pub use saved::{About, Description, Followed, Saved};
 
 /// Whether a member refused a saved stop because the policy has lifted it, the payment has ended, or the group has moved.
 pub fn is_needless_stop(refused: &igra_api::Refusal) -> bool {

@@ -3,7 +3,7 @@
 mod gather;
 
 use std::{
-    collections::BTreeSet,
+    collections::{BTreeMap, BTreeSet},
     fs::File,
     io::{BufRead, BufReader, BufWriter, Write},
     time::Duration,
@@ -19,7 +19,7 @@ use igra_tx::EventKey;
 use serde::{Deserialize, Serialize};
 use tempfile::NamedTempFile;
 
-pub use self::gather::gather;
+pub use self::gather::{Gathered, gather, gather_changes};
 use crate::{
     connect::{PodExec, group_view},
     terminal::Progress,
@@ -40,12 +40,26 @@ pub struct Summary {
     pub moved: bool,
 }
 
+/// By the name of a member, the point from which it lists the changes to its history.
+pub type Cursors = BTreeMap<String, String>;
+
 struct HistoryWriter {
     lines: BufWriter<GzEncoder<NamedTempFile>>,
     summary: Summary,
 }
 
+impl Summary {
+    pub fn lines(self) -> u64 {
+        self.events + self.closed
+    }
+}
+
 impl History {
+    /// An empty set of changes to a base.
+    pub fn unchanged(group: GroupId, base: Summary) -> Result<Self> {
+        HistoryWriter::begin(group, Vec::new(), base.moved)?.end_changes(base.through)
+    }
+
     /// The history of a group that has paid nothing up to a DAA score.
     #[cfg(test)]
     pub fn empty(group: GroupId, through: u64) -> Result<Self> {
@@ -97,7 +111,7 @@ impl History {
         look().await
     }
 
-    fn text(&self) -> Result<GzDecoder<File>> {
+    pub fn text(&self) -> Result<GzDecoder<File>> {
         Ok(GzDecoder::new(self.file.reopen()?))
     }
 
@@ -140,6 +154,12 @@ impl HistoryWriter {
         self.write(&Line::Last { through, events, closed })?;
         let file = self.lines.into_inner().map_err(|error| error.into_error()).and_then(GzEncoder::finish);
         Ok(History { file: file.context(NO_ROOM)?, summary })
+    }
+
+    /// The file calls itself incomplete, so that no member takes the changes alone for the whole history.
+    fn end_changes(self, through: Option<u64>) -> Result<History> {
+        let History { file, summary } = self.end(None)?;
+        Ok(History { file, summary: Summary { through, ..summary } })
     }
 }
 

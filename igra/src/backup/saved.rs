@@ -8,26 +8,33 @@ use igra_api::AcceptedToken;
 use igra_core::StopView;
 use igra_group::{Digest, GroupId, TransportId};
 use igra_keys::BackupSeal;
-use k8s_openapi::jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, value::RawValue};
 use tempfile::NamedTempFile;
 
-use super::location::{BackupLocation, content_of, file_with, hash_of};
-use crate::backup::history::{History, Summary};
+use super::{
+    layout::{CHANGES, DESCRIPTION, Damaged, GROUP, HISTORY, POLICY, damaged},
+    location::{BackupLocation, content_of, file_with, hash_of},
+};
+use crate::{
+    backup::{
+        base::Base,
+        history::{Cursors, History, Summary, gather},
+    },
+    terminal::Progress,
+};
 
-pub const FORMAT: u32 = 1;
-
-const DESCRIPTION: &str = "backup.json";
-const GROUP: &str = "group.yaml";
-const POLICY: &str = "policy.yaml";
-const HISTORY: &str = "history.jsonl.gz";
+/// The format of a full backup.
+pub const FULL: u32 = 1;
+/// The format of a differential backup, and the latest one.
+pub const DIFFERENTIAL: u32 = 2;
 
 pub struct Saved {
     pub about: About,
     /// Without types, so that the fields of a later version stay.
     pub group: Value,
     pub policy: Value,
+    /// A differential backup is written with its changes, and read with the whole history.
     pub history: History,
 }
 
@@ -64,6 +71,11 @@ pub struct About {
     /// The hashes of the tokens that the members accepted.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub tokens: Vec<AcceptedToken>,
+    /// The full backup that a differential one builds on.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub base: Option<Base>,
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub cursors: Cursors,
 }
 
 /// The signed policy that one member followed.
@@ -80,9 +92,9 @@ pub struct Followed {
 }
 
 #[derive(Serialize, Deserialize)]
-struct Description {
+pub struct Description {
     #[serde(flatten)]
-    about: About,
+    pub about: About,
     history: Summary,
     /// The BLAKE3 hash of each file.
     files: BTreeMap<String, Digest>,
@@ -95,40 +107,10 @@ struct Sealed {
     seals: BTreeMap<String, BackupSeal>,
 }
 
-/// The backup can be read, but is not what the members have sealed.
-#[derive(Debug, thiserror::Error)]
-#[error("the backup {0} is damaged: {1}")]
-pub struct Damaged(String, String);
-
-/// The number makes the order, because a clock may be wrong.
-pub fn next_name(names: &[String]) -> String {
-    let number = names.iter().filter_map(|name| number_of(name)).max().unwrap_or(0).saturating_add(1);
-    format!("{number:06}-{}", Timestamp::now().strftime("%Y%m%dT%H%M%S%.3fZ"))
-}
-
-/// The folders of backups, the newest first. Some may be unfinished.
-pub async fn names(place: &BackupLocation) -> Result<Vec<String>> {
-    let (mut names, _) = place.list("").await?;
-    names.retain(|name| number_of(name).is_some());
-    names.sort_by_key(|name| number_of(name));
-    names.reverse();
-    Ok(names)
-}
-
-/// When a backup was begun, in seconds since 1970.
-pub fn time_of(name: &str) -> Option<u64> {
-    name.split_once('-')?.1.parse::<Timestamp>().ok()?.as_second().try_into().ok()
-}
-
-fn number_of(name: &str) -> Option<u64> {
-    name.split_once('-').filter(|(_, time)| time.contains('T') && time.ends_with('Z'))?.0.parse().ok()
-}
-
-pub async fn delete(place: &BackupLocation, name: &str) -> Result<()> {
-    for file in [DESCRIPTION, HISTORY, GROUP, POLICY] {
-        place.delete(&format!("{name}/{file}")).await?;
+impl About {
+    fn history_file(&self) -> &'static str {
+        if self.base.is_some() { CHANGES } else { HISTORY }
     }
-    Ok(())
 }
 
 impl Followed {
@@ -158,9 +140,14 @@ impl Saved {
         let yaml = |value| file_with(serde_yaml::to_string(value)?);
         let (group, policy, name) = (yaml(&self.group)?, yaml(&self.policy)?, &self.about.name);
         let mut files = BTreeMap::new();
-        for (file, content) in [(GROUP, &group), (POLICY, &policy), (HISTORY, &self.history.file)] {
+        for (file, content) in
+            [(GROUP, &group), (POLICY, &policy), (self.about.history_file(), &self.history.file)]
+        {
             place.put(&format!("{name}/{file}"), content).await?;
             files.insert(file.to_owned(), hash_of(content)?);
+        }
+        if self.about.base.is_none() {
+            Base::copy(place, name, &self.history).await?;
         }
         let description = Description { about: self.about.clone(), history: self.history.summary, files };
         let backup = RawValue::from_string(serde_json::to_string_pretty(&description)?)?;
@@ -169,21 +156,32 @@ impl Saved {
         place.put(&format!("{name}/{DESCRIPTION}"), &sealed).await
     }
 
-    /// Reads and checks a whole backup, which one of these members must have sealed. Returns it with the name of the token
-    /// that asked for the seal, or `None` if it was never finished.
+    /// Reads and checks a whole backup. See [`Description::read`].
     pub async fn read(
         place: &BackupLocation,
         name: &str,
         wallet: Option<&str>,
         members: &[TransportId],
     ) -> Result<Option<(Self, String)>> {
-        let Some(file) = place.get(&format!("{name}/{DESCRIPTION}")).await? else { return Ok(None) };
-        let damaged = |why: &str| Damaged(format!("{place}/{name}"), why.to_owned());
-        let unreadable = || damaged(&format!("{DESCRIPTION} cannot be read"));
-        let Sealed { backup, seals } =
-            serde_json::from_slice(&content_of(&file)?).ok().ok_or_else(unreadable)?;
-        let head: Value = serde_json::from_str(backup.get())?;
-        let group = serde_json::from_value(head["groupId"].clone()).ok().ok_or_else(unreadable)?;
+        let Some((description, by)) = Description::read(place, name, wallet, members).await? else {
+            return Ok(None);
+        };
+        Ok(Some((description.fetch(place).await?, by)))
+    }
+}
+
+impl Description {
+    /// Reads a description, which one of these members must have sealed. Returns it with the name of the token that asked
+    /// for the seal, or `None` if the backup was never finished.
+    pub async fn read(
+        place: &BackupLocation,
+        name: &str,
+        wallet: Option<&str>,
+        members: &[TransportId],
+    ) -> Result<Option<(Self, String)>> {
+        let Some(Sealed { backup, seals }) = Sealed::read(place, name).await? else { return Ok(None) };
+        let head: Value = serde_json::from_str(backup.get()).map_err(|_| unreadable(place, name))?;
+        let group = serde_json::from_value(head["groupId"].clone()).map_err(|_| unreadable(place, name))?;
         let is_ours =
             |seal: &&BackupSeal| members.iter().any(|member| seal.is_of(*member, group, hash(&backup)));
         let Some(seal) = seals.values().find(is_ours) else {
@@ -195,26 +193,81 @@ impl Saved {
                      specify another backup location"
                 );
             }
-            bail!(damaged("it has no valid signature from a member of this group"));
+            bail!(damaged(place, name, "it has no valid signature from a member of this group"));
         };
+        Ok(Some((Self::of(head, place, name)?, seal.by.clone())))
+    }
+
+    /// Like [`Self::read`], without verifying the seals.
+    pub async fn unverified(place: &BackupLocation, name: &str) -> Result<Option<Self>> {
+        let Some(Sealed { backup, .. }) = Sealed::read(place, name).await? else { return Ok(None) };
+        let head = serde_json::from_str(backup.get()).map_err(|_| unreadable(place, name))?;
+        Self::of(head, place, name).map(Some)
+    }
+
+    fn of(head: Value, place: &BackupLocation, name: &str) -> Result<Self> {
         ensure!(
-            head["format"] == FORMAT,
+            head["format"] == FULL || head["format"] == DIFFERENTIAL,
             "the backup {place}/{name} was created by a later version of igra: upgrade igra"
         );
-        let Description { about, history, files } =
-            serde_json::from_value(head).ok().ok_or_else(unreadable)?;
-        ensure!(about.name == name, damaged(&format!("it was created under the name {}", about.name)));
-        let fetch = async |file: &str| -> Result<NamedTempFile> {
-            let content = place.get(&format!("{name}/{file}")).await?;
-            let content = content.ok_or_else(|| damaged(&format!("{file} is missing")))?;
-            ensure!(files.get(file) == Some(&hash_of(&content)?), damaged(&format!("{file} was changed")));
-            Ok(content)
-        };
-        let yaml = async |file| serde_yaml::from_slice(&content_of(&fetch(file).await?)?).context(file);
-        let (group, policy) = (yaml(GROUP).await?, yaml(POLICY).await?);
-        let history = History { file: fetch(HISTORY).await?, summary: history };
-        Ok(Some((Self { about, group, policy, history }, seal.by.clone())))
+        let description: Self = serde_json::from_value(head).map_err(|_| unreadable(place, name))?;
+        let created_as = &description.about.name;
+        ensure!(
+            created_as == name,
+            damaged(place, name, &format!("it was created under the name {created_as}"))
+        );
+        Ok(description)
     }
+
+    /// Fetches and checks the files, with the whole history.
+    pub async fn fetch(self, place: &BackupLocation) -> Result<Saved> {
+        let yaml =
+            async |file| serde_yaml::from_slice(&content_of(&self.file(place, file).await?)?).context(file);
+        let (group, policy) = (yaml(GROUP).await?, yaml(POLICY).await?);
+        let base = self.base().ok_or_else(|| unreadable(place, &self.about.name))?;
+        let mut history = base.fetch(place, &self.about.name).await?;
+        if self.about.base.is_some() {
+            let both = [&history, &self.changes(place).await?];
+            history = gather((self.about.group_id, 1), &mut [], &both, &Progress::new()).await?.history;
+        }
+        Ok(Saved { about: self.about, group, policy, history })
+    }
+
+    /// The base of this backup, or the backup itself as one.
+    pub fn base(&self) -> Option<Base> {
+        let own = || {
+            let hash = *self.files.get(HISTORY)?;
+            Some(Base { name: self.about.name.clone(), hash, history: self.history })
+        };
+        self.about.base.clone().or_else(own)
+    }
+
+    /// The changes since [`Self::base`].
+    pub async fn changes(&self, place: &BackupLocation) -> Result<History> {
+        match self.about.base {
+            Some(_) => Ok(History { file: self.file(place, CHANGES).await?, summary: self.history }),
+            None => History::unchanged(self.about.group_id, self.history),
+        }
+    }
+
+    async fn file(&self, place: &BackupLocation, file: &str) -> Result<NamedTempFile> {
+        let damaged = |how: &str| damaged(place, &self.about.name, &format!("{file} {how}"));
+        let content = place.get(&format!("{}/{file}", self.about.name)).await?;
+        let content = content.ok_or_else(|| damaged("is missing"))?;
+        ensure!(self.files.get(file) == Some(&hash_of(&content)?), damaged("was changed"));
+        Ok(content)
+    }
+}
+
+impl Sealed {
+    async fn read(place: &BackupLocation, name: &str) -> Result<Option<Self>> {
+        let Some(file) = place.get(&format!("{name}/{DESCRIPTION}")).await? else { return Ok(None) };
+        Ok(Some(serde_json::from_slice(&content_of(&file)?).map_err(|_| unreadable(place, name))?))
+    }
+}
+
+fn unreadable(place: &BackupLocation, name: &str) -> Damaged {
+    damaged(place, name, &format!("{DESCRIPTION} cannot be read"))
 }
 
 fn hash(description: &RawValue) -> Digest {

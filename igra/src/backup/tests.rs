@@ -7,8 +7,9 @@ use igra_keys::{BackupSeal, TransportKey, test_keys::secret};
 use serde_json::json;
 
 use super::{
+    layout::{self, Damaged},
     location::BackupLocation,
-    saved::{self, About, Damaged, Saved},
+    saved::{self, About, Saved},
 };
 use crate::backup::history::History;
 
@@ -25,7 +26,7 @@ fn place(folder: &Path) -> BackupLocation {
 
 /// Returns the name of the backup.
 async fn write(folder: &Path, sealer: u8, address: &str, format: u32) -> String {
-    let name = saved::next_name(&saved::names(&place(folder)).await.unwrap());
+    let name = layout::next_name(&layout::names(&place(folder)).await.unwrap());
     let about = About {
         format,
         name: name.clone(),
@@ -41,6 +42,8 @@ async fn write(folder: &Path, sealer: u8, address: &str, format: u32) -> String 
         policies: Vec::new(),
         previous_policies: Vec::new(),
         tokens: Vec::new(),
+        base: None,
+        cursors: BTreeMap::new(),
     };
     let (group, policy) = (json!({"spec": {"threshold": 2}}), json!({"spec": {"amount": {"max": "100"}}}));
     let saved = Saved { about, group, policy, history: History::empty(GROUP, 700).unwrap() };
@@ -63,8 +66,8 @@ async fn refusal(folder: &Path, name: &str) -> anyhow::Error {
 #[tokio::test]
 async fn a_backup_is_read_as_it_was_written_and_the_newest_comes_first() {
     let folder = tempfile::tempdir().unwrap();
-    let first = write(folder.path(), 2, ADDRESS, saved::FORMAT).await;
-    let second = write(folder.path(), 2, ADDRESS, saved::FORMAT).await;
+    let first = write(folder.path(), 2, ADDRESS, saved::FULL).await;
+    let second = write(folder.path(), 2, ADDRESS, saved::FULL).await;
 
     let (saved, by) = read(folder.path(), &first).await.unwrap().unwrap();
 
@@ -73,7 +76,7 @@ async fn a_backup_is_read_as_it_was_written_and_the_newest_comes_first() {
         (Some("100"), Some(700))
     );
     assert_eq!(
-        (by.as_str(), saved::names(&place(folder.path())).await.unwrap()),
+        (by.as_str(), layout::names(&place(folder.path())).await.unwrap()),
         ("job", vec![second, first])
     );
 }
@@ -81,7 +84,7 @@ async fn a_backup_is_read_as_it_was_written_and_the_newest_comes_first() {
 #[tokio::test]
 async fn each_changed_byte_that_matters_and_each_missing_file_is_noticed() {
     let folder = tempfile::tempdir().unwrap();
-    let name = write(folder.path(), 1, ADDRESS, saved::FORMAT).await;
+    let name = write(folder.path(), 1, ADDRESS, saved::FULL).await;
     for file in ["group.yaml", "policy.yaml", "history.jsonl.gz", "backup.json"] {
         let path = folder.path().join("till").join(&name).join(file);
         let whole = fs::read(&path).unwrap();
@@ -106,13 +109,13 @@ async fn each_changed_byte_that_matters_and_each_missing_file_is_noticed() {
 async fn a_forged_a_renamed_a_foreign_and_a_later_backup_are_refused_with_their_causes() {
     let folder = tempfile::tempdir().unwrap();
     let folder = folder.path();
-    let (old, newest) = (write(folder, 1, ADDRESS, saved::FORMAT).await, "000009-20270101T000000.000Z");
+    let (old, newest) = (write(folder, 1, ADDRESS, saved::FULL).await, "000009-20270101T000000.000Z");
     fs::rename(folder.join("till").join(&old), folder.join("till").join(newest)).unwrap();
 
-    let forged = refusal(folder, &write(folder, 3, ADDRESS, saved::FORMAT).await).await;
+    let forged = refusal(folder, &write(folder, 3, ADDRESS, saved::FULL).await).await;
     let renamed = refusal(folder, newest).await;
-    let foreign = refusal(folder, &write(folder, 3, "kaspasim:theirs", saved::FORMAT).await).await;
-    let later = refusal(folder, &write(folder, 1, ADDRESS, saved::FORMAT + 1).await).await;
+    let foreign = refusal(folder, &write(folder, 3, "kaspasim:theirs", saved::FULL).await).await;
+    let later = refusal(folder, &write(folder, 1, ADDRESS, saved::DIFFERENTIAL + 1).await).await;
 
     assert!(
         forged.is::<Damaged>()

@@ -2,6 +2,7 @@
 
 use anyhow::Result;
 use kube::api::PostParams;
+use serde::Serialize;
 use serde_json::{Value, json};
 
 const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
@@ -12,11 +13,15 @@ const MAX_BYTES: usize = 200 * 1024;
 
 /// The resource with the annotation that client-side apply reads.
 pub fn as_applied(mut resource: Value) -> Result<Value> {
-    let text = serde_json::to_string(&resource)?;
-    if text.len() <= MAX_BYTES {
+    if let Some(text) = last_applied(&resource)? {
         json_patch::merge(&mut resource, &json!({"metadata": {"annotations": {LAST_APPLIED: text}}}));
     }
     Ok(resource)
+}
+
+/// The value of that annotation. `None` if the resource is too large for client-side apply.
+pub fn last_applied(resource: &impl Serialize) -> Result<Option<String>> {
+    Ok(Some(serde_json::to_string(resource)?).filter(|text| text.len() <= MAX_BYTES))
 }
 
 pub fn params(dry_run: bool) -> PostParams {

@@ -29,7 +29,7 @@ pub struct BackUp {
     /// The backup location. Each group gets its own subdirectory
     #[arg(long, value_name = "DIR|s3://BUCKET/PREFIX")]
     to: String,
-    /// How many backups to keep. Each contains the full payment history. Audit logs are never deleted
+    /// How many backups to keep. Each restores the full payment history. Audit logs are never deleted
     #[arg(long, value_name = "NUMBER", default_value = "48")]
     keep: NonZeroUsize,
     /// A file with an API token that has the roles read and backup [default: your own token]

@@ -234,8 +234,8 @@ impl Moving {
         if leavers::are_dispensable(&moved, &staying, needed) {
             old.signers.retain(|signer| staying.contains(&signer.member.as_str()));
         }
-        let (history, told) =
-            history::gather((old.wallet.id(), old.enough()), &mut old.signers, None, progress).await?;
+        let history::Gathered { history, told, .. } =
+            history::gather((old.wallet.id(), old.enough()), &mut old.signers, &[], progress).await?;
         ensure!(
             told.len() + files.len() >= needed,
             "the new members stay halted until {needed} old members have reported their cancelled \

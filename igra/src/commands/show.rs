@@ -3,6 +3,7 @@
 mod audit;
 mod completions;
 mod held;
+mod history;
 mod limits;
 mod statement;
 mod version;
@@ -32,6 +33,9 @@ pub enum Show {
     /// Show a member's audit log.
     #[command(after_help = audit::EXAMPLES)]
     Audit(audit::Audit),
+    /// Print the payment history in a backup.
+    #[command(after_help = history::EXAMPLES)]
+    History(history::History),
     /// Print a Kaspa address as the 32 bytes that a Hyperlane token transfer needs.
     #[command(after_help = warp_recipient::EXAMPLES)]
     WarpRecipient(warp_recipient::WarpRecipient),
@@ -50,6 +54,7 @@ impl Show {
             Self::Limits(command) => command.run().await,
             Self::Statement(command) => command.run().await,
             Self::Audit(command) => command.run().await,
+            Self::History(command) => command.run().await,
             Self::WarpRecipient(command) => command.run(),
             Self::Version(command) => command.run().await,
             Self::Completions(command) => command.run(cli()),

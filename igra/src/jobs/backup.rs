@@ -2,9 +2,11 @@
 
 mod audit;
 mod changes;
+mod earlier;
 mod loss;
 mod repeat;
 mod reserves;
+mod retention;
 pub mod source;
 mod timelock;
 mod tokens;
@@ -17,17 +19,19 @@ use igra_api::{GroupAnswer, Seal, SealRequest, routes};
 use igra_config::text::plural;
 use igra_core::{Incomplete, StopView};
 use igra_crds::ConditionType;
-use igra_group::{Digest, Group};
+use igra_group::Digest;
 use serde_json::{Value, json};
 
 use self::{
     changes::StateBeforeBackup,
+    earlier::Backups,
     source::{BackupSource, SourceFiles},
 };
 use crate::{
     backup::{
-        About, BackupLocation, Damaged, History, Hold, Saved, history, hold, is_needless_stop,
-        is_unknown_key, location, saved,
+        About, BackupLocation, History, Hold, Saved,
+        history::{self, Gathered},
+        hold, is_needless_stop, is_unknown_key, layout, location, saved,
     },
     cluster::{ClusterFlags, GroupName},
     connect::{Signer, group_view},
@@ -100,11 +104,15 @@ impl BackupJob {
         let (Saved { about, history, .. }, audit_entries) =
             self.save(source, &place, attempt, &Progress::new()).await?;
         if self.output == Output::Json {
-            let (place, history) = (place.to_string(), history.summary);
-            println!(
-                "{}",
-                json!({"place": place, "name": about.name, "history": history, "auditEntries": audit_entries})
-            );
+            let (place, own) = (place.to_string(), history.summary);
+            let mut report =
+                json!({"place": place, "name": about.name, "history": own, "auditEntries": audit_entries});
+            if let Some(base) = &about.base {
+                let history = history::Summary { through: own.through, moved: own.moved, ..base.history };
+                (report["base"], report["history"]) = (json!(base.name), json!(history));
+                report["changes"] = json!({"events": own.events, "closed": own.closed});
+            }
+            println!("{report}");
         }
         attempt.saved = Some((place, about.name));
         Ok(())
@@ -121,8 +129,9 @@ impl BackupJob {
         let BackupSource { name: group, wallet, manifest, policy, mut signers } = source;
         let lifted = lifted_by(&policy);
         let members = Vec::from_iter(signers.iter().map(|signer| signer.member.clone()));
-        let names = saved::names(place).await?;
-        let earlier = earlier(&wallet, place, &names, &members, progress).await?;
+        let names = layout::names(place).await?;
+        let backups = Backups { wallet: &wallet, place, names: &names, local: &members, progress };
+        let (earlier, known) = backups.earlier().await?.unzip();
         let time = now();
         let enough = history::members_to_ask(&wallet).min(members.len());
         let views = group_view::of_those_who_answer(&mut signers, progress).await?;
@@ -133,7 +142,7 @@ impl BackupJob {
                 view.member
             );
         }
-        let before = earlier.as_ref().map(|it| &it.about);
+        let before = earlier.as_ref();
         let tokens =
             tokens::accepted_by(&mut signers, members.len(), before.map_or(&[], |it| &it.tokens)).await?;
         if let Some(before) = before {
@@ -154,8 +163,8 @@ impl BackupJob {
                 self.to
             );
         }
-        let known = earlier.as_ref().map(|it| &it.history);
-        let (history, told) = history::gather((wallet.id(), enough), &mut signers, known, progress).await?;
+        let (Gathered { history, told, cursors }, base) =
+            backups.gather(known, (wallet.id(), enough), &mut signers).await?;
         let forgetful = views.iter().filter(|view| !loss::knows_all_stops(view)).count();
         let has_all_stops = told.len() >= enough + forgetful;
         let halt = |it: &GroupAnswer| Some((it.member.clone(), it.halt.as_ref()?.text.clone()));
@@ -168,27 +177,31 @@ impl BackupJob {
         let files = before.map(|it| it.previous_policies.as_slice()).unwrap_or_default();
         let previous_policies = timelock::previous_policies(&wallet, &policies, &mut signers, files).await;
         let about = About {
-            format: saved::FORMAT,
-            name: saved::next_name(&names),
+            format: if base.is_some() { saved::DIFFERENTIAL } else { saved::FULL },
+            name: layout::next_name(&names),
             time,
             cancels_until: if has_all_stops { time } else { before.map_or(0, |it| it.cancels_until) },
             before_move: hold::all_wait(&views),
             daa_score: views.iter().map(|it| it.virtual_daa).max().unwrap_or(0),
             group_id: wallet.id(),
             address: wallet.wallet().address().to_string(),
-            stops: stops(&views, earlier.as_ref(), &lifted, &history)?,
+            stops: stops(&views, before, &lifted, &history)?,
             halts,
             policies,
             previous_policies,
             tokens,
             members,
+            base,
+            cursors,
         };
         let saved = Saved { about, group: manifest, policy, history };
         attempt.has_written = true;
         saved.write(place, async |hash| seals(&mut signers, hash).await).await?;
         let (name, summary) = (&saved.about.name, saved.history.summary);
+        let base = saved.about.base.as_ref().map(|base| &base.name);
+        let since = base.map(|base| format!(" since the full backup {base}")).unwrap_or_default();
         progress.done(format!(
-            "saved {place}/{name}: the resources, {}, and {} cancelled, denied or expired",
+            "saved {place}/{name}: the resources, {}, and {} cancelled, denied or expired{since}",
             plural(summary.events, "final payment", "final payments"),
             plural(summary.closed, "request that was", "requests that were")
         ));
@@ -201,12 +214,11 @@ impl BackupJob {
         }
         let counts = check_counts(&told, enough, progress);
         // Only then does the new backup have all that the old ones have.
-        let replaces_old = counts.is_ok() && earlier.is_some();
-        for old in surplus(&names, self.keep, self.every, time).filter(|_| replaces_old) {
-            if let Err(error) = saved::delete(place, old).await {
-                progress.warn(format!("could not delete old backups: {}", in_words(&error)));
-                break;
-            }
+        if counts.is_ok()
+            && earlier.is_some()
+            && let Err(error) = retention::delete(place, &names, &saved.about, self.keep, self.every).await
+        {
+            progress.warn(format!("could not delete old backups: {}", in_words(&error)));
         }
         let logs =
             join_all(signers.iter_mut().map(|signer| audit::save(place, signer, name, progress))).await;
@@ -222,54 +234,6 @@ impl BackupJob {
         );
         Ok((saved, audit_entries))
     }
-}
-
-/// The newest backup that is undamaged.
-async fn earlier(
-    wallet: &Group,
-    place: &BackupLocation,
-    names: &[String],
-    local: &[String],
-    progress: &Progress,
-) -> Result<Option<Saved>> {
-    let address = wallet.wallet().address().to_string();
-    let members = Vec::from_iter(wallet.members().iter().map(|member| member.transport));
-    for name in names {
-        match Saved::read(place, name, Some(&address), &members).await {
-            Ok(Some((saved, _))) => {
-                let theirs = &saved.about.members;
-                let is_ours = theirs.iter().any(|member| local.contains(member));
-                ensure!(
-                    is_ours,
-                    "another cluster, which runs {}, already backs up to {place}: specify another backup \
-                     location",
-                    theirs.join(", ")
-                );
-                return Ok(Some(saved));
-            }
-            Ok(None) => {}
-            Err(error) if error.is::<Damaged>() => progress.warn(in_words(&error)),
-            Err(error) => return Err(error),
-        }
-    }
-    Ok(None)
-}
-
-/// The backups that a new one makes needless. The first backup of each hour stays for its time, because changes,
-/// restarts and retries come faster than the interval, and would otherwise push out the old backups.
-fn surplus(
-    names: &[String],
-    keep: NonZeroUsize,
-    every: Option<Duration>,
-    now: u64,
-) -> impl Iterator<Item = &String> {
-    let kept_since = every.map(|every| now.saturating_sub(every.as_secs().saturating_mul(keep.get() as u64)));
-    let period = every.map_or(1, |every| every.as_secs().clamp(1, 3_600));
-    let slot = move |at: usize| Some(saved::time_of(names.get(at)?)? / period);
-    let is_needless = move |at: &usize| {
-        kept_since.is_none() || saved::time_of(&names[*at]) <= kept_since || slot(*at) == slot(at + 1)
-    };
-    (keep.get() - 1..names.len()).filter(is_needless).map(move |at| &names[at])
 }
 
 /// Gives a member the saved stops that it lacks. It refuses those that its policy has lifted.
@@ -309,12 +273,12 @@ async fn deliver(
 /// The stops of the members, and those of the earlier backup that still hold.
 fn stops(
     views: &[GroupAnswer],
-    earlier: Option<&Saved>,
+    earlier: Option<&About>,
     lifted: &[Digest],
     history: &History,
 ) -> Result<Vec<StopView>> {
     let earlier =
-        earlier.into_iter().flat_map(|saved| &saved.about.stops).filter(|stop| !lifted.contains(&stop.hash));
+        earlier.into_iter().flat_map(|about| &about.stops).filter(|stop| !lifted.contains(&stop.hash));
     let all = earlier.chain(views.iter().flat_map(|view| &view.stops));
     let mut all = BTreeMap::from_iter(all.map(|stop| (stop.hash, stop.clone())));
     let ended = history.ended_among(&all.values().filter_map(|stop| stop.ruling.says.event()).collect())?;
@@ -372,25 +336,6 @@ fn check_counts(told: &[Option<Incomplete>], enough: usize, progress: &Progress)
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn frequent_backups_do_not_push_out_the_first_of_each_hour() {
-        let names = [
-            "4-19700101T025900.000Z",
-            "3-19700101T025800.000Z",
-            "2-19700101T020000.000Z",
-            "1-19700101T010000.500Z",
-        ]
-        .map(str::to_owned);
-        let deleted = |every| {
-            String::from_iter(
-                surplus(&names, NonZeroUsize::new(2).unwrap(), every, 3 * 3_600).map(|it| &it[..1]),
-            )
-        };
-        let hours = |count: u64| Some(Duration::from_secs(count * 3_600));
-
-        assert_eq!([None, hours(1), hours(1_000)].map(deleted), ["321", "31", "3"]);
-    }
 
     #[test]
     fn a_backup_counts_only_if_a_later_run_could_not_save_more() {

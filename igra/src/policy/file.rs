@@ -5,7 +5,7 @@ use std::path::Path;
 use anyhow::{Context, Result, anyhow, ensure};
 use igra_config::{PolicyFile, SIGNED_POLICY_FILE, SignedPolicy, text};
 use igra_crds::{
-    GroupPolicy,
+    GroupPolicy, MAX_SIGNED_CHARS,
     convert::{rules_of, signed_policy},
 };
 use igra_group::Restrictions;
@@ -13,11 +13,14 @@ use serde_json::json;
 use serde_yaml::Value;
 
 use super::edit;
+use crate::{cluster::apply, terminal::shell_word};
 
 const BYTE_ORDER_MARK: &str = "\u{feff}";
 /// The fields that a cluster adds. With them, the file could not be applied after a change of the status.
 const OF_THE_CLUSTER: [&str; 5] =
     ["resourceVersion", "uid", "generation", "creationTimestamp", "managedFields"];
+/// An upper bound for one owner's entry in `signatures`.
+const SIGNATURE_CHARS: usize = 256;
 
 pub enum Document {
     Rules(PolicyFile),
@@ -94,6 +97,25 @@ pub fn complete(file: &Path) -> Result<SignedPolicy> {
     Ok(signed)
 }
 
+/// Fails if a GroupPolicy cannot hold the policy once enough owners have signed it.
+pub fn check_fits(signed: &SignedPolicy) -> Result<()> {
+    let length = signed.to_yaml().chars().count() + signed.lacks() * SIGNATURE_CHARS;
+    ensure!(
+        length <= MAX_SIGNED_CHARS,
+        "the signed policy would have {length} characters, but a GroupPolicy holds {MAX_SIGNED_CHARS}, or about 5 000 \
+         recipients: remove some, or use destinations.anyone with spending limits"
+    );
+    Ok(())
+}
+
+/// The command that applies the GroupPolicy in a file. Only a large one is applied on the server side, because that keeps
+/// the fields that others have patched in, and the policy would then differ from its signed text.
+pub fn apply_command(file: &Path) -> Result<String> {
+    let is_large = apply::last_applied(&read_yaml(file)?.1["spec"])?.is_none();
+    let flags = if is_large { " --server-side --force-conflicts" } else { "" };
+    Ok(format!("kubectl apply{flags} -f {}", shell_word(&file.display().to_string())))
+}
+
 /// Writes a signed policy, as a part of the resource if there is one. An interruption leaves the file as it was.
 pub fn write(file: &Path, signed: &SignedPolicy, resource: Option<Value>) -> Result<()> {
     let text = match resource {
@@ -131,7 +153,7 @@ pub(super) fn write_text(file: &Path, text: &str, original: &[u8]) -> Result<()>
     crate::file::replace(file, format!("{mark}{text}").as_bytes())
 }
 
-fn with_signatures(mut resource: Value, signed: &SignedPolicy) -> Value {
+pub(super) fn with_signatures(mut resource: Value, signed: &SignedPolicy) -> Value {
     resource["spec"]["signed"] = signed.to_yaml().into();
     without_fields_of_cluster(resource)
 }

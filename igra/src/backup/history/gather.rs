@@ -12,7 +12,7 @@ use igra_events::history::Line;
 use igra_group::GroupId;
 use igra_tx::EventKey;
 
-use super::{History, HistoryWriter};
+use super::{Cursors, History, HistoryWriter};
 use crate::{
     connect::Signer,
     terminal::{Progress, in_words},
@@ -25,6 +25,7 @@ struct HistoryHead {
     incomplete: Option<Incomplete>,
     sources: Vec<String>,
     moved: bool,
+    cursor: Option<String>,
 }
 
 enum Teller<'a> {
@@ -38,39 +39,111 @@ struct HistoryReader<'a> {
     /// `None` again once a page has failed.
     first: Option<HistoryHead>,
     lines: VecDeque<Line>,
+    since: Option<String>,
     after: Option<EventKey>,
     has_more: bool,
 }
 
-/// Returns the history, and for each member that has sent all of its own, why that is incomplete.
-///
+pub struct Gathered {
+    pub history: History,
+    /// For each member that has sent all of its own history, why that is incomplete.
+    pub told: Vec<Option<Incomplete>>,
+    /// The cursors of those members.
+    pub cursors: Cursors,
+}
+
 /// The group counts as moved if `enough` members say so. Fewer may have begun a move that the others did not follow.
 pub async fn gather(
     (group, enough): (GroupId, usize),
     members: &mut [Signer],
-    earlier: Option<&History>,
+    earlier: &[&History],
     progress: &Progress,
-) -> Result<(History, Vec<Option<Incomplete>>)> {
-    let had_moved = earlier.is_some_and(|it| it.summary.moved);
-    let earlier = earlier.map(History::lines).transpose()?.map(|lines| Teller::Earlier(Box::new(lines)));
-    let tellers = members.iter_mut().map(Teller::Member).chain(earlier);
-    let mut readings = Vec::from_iter(tellers.map(HistoryReader::of));
-    read_on(&mut readings, progress).await?;
-    let firsts = || readings.iter().filter_map(|reading| reading.first.as_ref());
-    let sources = BTreeSet::from_iter(firsts().flat_map(|page| page.sources.clone()));
-    let moved = firsts().filter(|page| page.moved).count() >= enough || had_moved;
-    let mut writer = HistoryWriter::begin(group, Vec::from_iter(sources), moved)?;
-    while let Some(lines) = take_first(&mut readings) {
+) -> Result<Gathered> {
+    let mut readings = readers(members, &Cursors::new(), earlier)?;
+    let mut writer = begin((group, enough), &mut readings, progress).await?;
+    merge(&mut readings, &mut writer, u64::MAX, progress).await?;
+    let (through, told, cursors) = reach_of(&readings);
+    Ok(Gathered { history: writer.end(through)?, told, cursors })
+}
+
+/// Like [`gather`], but only what has changed since the cursors. `None` if the result would have more than `most` lines.
+pub async fn gather_changes(
+    (group, enough): (GroupId, usize),
+    (members, since): (&mut [Signer], &Cursors),
+    earlier: &History,
+    most: u64,
+    progress: &Progress,
+) -> Result<Option<Gathered>> {
+    let mut readings = readers(members, since, &[earlier])?;
+    let mut writer = begin((group, enough), &mut readings, progress).await?;
+    merge(&mut readings, &mut writer, most, progress).await?;
+    if writer.summary.lines() > most {
+        return Ok(None);
+    }
+    let (through, told, cursors) = reach_of(&readings);
+    Ok(Some(Gathered { history: writer.end_changes(through)?, told, cursors }))
+}
+
+fn readers<'a>(
+    members: &'a mut [Signer],
+    since: &Cursors,
+    earlier: &[&History],
+) -> Result<Vec<HistoryReader<'a>>> {
+    let of_member = |signer: &'a mut Signer| {
+        let since = since.get(&signer.member).cloned();
+        Ok(HistoryReader { since, ..HistoryReader::of(Teller::Member(signer)) })
+    };
+    let of_file = |history: &&History| {
+        let first = Some(HistoryHead { through: history.summary.through, ..HistoryHead::default() });
+        Ok(HistoryReader { first, ..HistoryReader::of(Teller::Earlier(Box::new(history.lines()?))) })
+    };
+    members.iter_mut().map(of_member).chain(earlier.iter().map(of_file)).collect()
+}
+
+async fn begin(
+    (group, enough): (GroupId, usize),
+    readings: &mut [HistoryReader<'_>],
+    progress: &Progress,
+) -> Result<HistoryWriter> {
+    read_on(readings, progress).await?;
+    let firsts = || readings.iter().filter_map(|it| Some((&it.teller, it.first.as_ref()?)));
+    let sources = BTreeSet::from_iter(firsts().flat_map(|(_, page)| page.sources.clone()));
+    let moved = Vec::from_iter(firsts().filter(|(_, page)| page.moved).map(|(teller, _)| teller));
+    let had_moved = moved.iter().any(|teller| matches!(teller, Teller::Earlier(_)));
+    HistoryWriter::begin(group, Vec::from_iter(sources), had_moved || moved.len() >= enough)
+}
+
+/// Stops early once it has written more than `most` lines.
+async fn merge(
+    readings: &mut [HistoryReader<'_>],
+    writer: &mut HistoryWriter,
+    most: u64,
+    progress: &Progress,
+) -> Result<()> {
+    while writer.summary.lines() <= most
+        && let Some(lines) = take_first(readings)
+    {
         lines.iter().try_for_each(|line| writer.write(line))?;
         if readings.iter().any(HistoryReader::needs_page) {
             progress.doing(format!("reading the payment history: {} payments", writer.summary.events));
-            read_on(&mut readings, progress).await?;
+            read_on(readings, progress).await?;
         }
     }
-    let whole = || readings.iter().filter_map(|it| Some((&it.teller, it.first.as_ref()?)));
-    let of_members = whole().filter(|(teller, _)| matches!(teller, Teller::Member(_)));
-    let history = writer.end(whole().filter_map(|(_, first)| first.through).max())?;
-    Ok((history, of_members.map(|(_, first)| first.incomplete).collect()))
+    Ok(())
+}
+
+/// How far the histories that were read to their end reach, and what their members said.
+fn reach_of(readings: &[HistoryReader<'_>]) -> (Option<u64>, Vec<Option<Incomplete>>, Cursors) {
+    let (mut through, mut told, mut cursors) = (None, Vec::new(), Cursors::new());
+    for HistoryReader { teller, first, .. } in readings {
+        let Some(first) = first else { continue };
+        through = through.max(first.through);
+        if let Teller::Member(signer) = teller {
+            told.push(first.incomplete);
+            cursors.extend(first.cursor.clone().map(|cursor| (signer.member.clone(), cursor)));
+        }
+    }
+    (through, told, cursors)
 }
 
 async fn read_on(readings: &mut [HistoryReader<'_>], progress: &Progress) -> Result<()> {
@@ -136,7 +209,7 @@ fn key_of(line: &Line) -> Option<EventKey> {
 
 impl<'a> HistoryReader<'a> {
     fn of(teller: Teller<'a>) -> Self {
-        Self { teller, first: None, lines: VecDeque::new(), after: None, has_more: true }
+        Self { teller, first: None, lines: VecDeque::new(), since: None, after: None, has_more: true }
     }
 
     fn needs_page(&self) -> bool {
@@ -146,11 +219,12 @@ impl<'a> HistoryReader<'a> {
     async fn read_page(&mut self) -> Result<()> {
         match &mut self.teller {
             Teller::Member(signer) => {
-                let query = HistoryQuery::new(
+                let mut query = HistoryQuery::new(
                     self.after.map(|key| key.to_string()),
                     Some(HistoryQuery::LARGEST_PAGE),
                     true,
                 );
+                query.since = self.since.clone();
                 let mut page = signer.call_gently(routes::HISTORY, &query).await?;
                 let mut lines = Vec::from_iter(page.events.drain(..).map(Line::Event));
                 lines.extend(page.closed.drain(..).map(Line::Closed));
@@ -168,6 +242,7 @@ impl<'a> HistoryReader<'a> {
                     incomplete: page.incomplete,
                     sources,
                     moved: page.moved,
+                    cursor: page.cursor,
                 });
             }
             Teller::Earlier(lines) => {
@@ -177,7 +252,7 @@ impl<'a> HistoryReader<'a> {
                         Some(Line::First { sources, moved, .. }) => {
                             (first.sources, first.moved) = (sources, moved)
                         }
-                        Some(Line::Last { through, .. }) => (first.through, self.has_more) = (through, false),
+                        Some(Line::Last { .. }) => self.has_more = false,
                         Some(line) => self.lines.push_back(line),
                         None => bail!("the payment history of the previous backup is truncated"),
                     }
@@ -237,7 +312,7 @@ mod tests {
         }
         let earlier = earlier.end(None).unwrap();
 
-        let (history, _) = gather((GROUP, 2), &mut [], Some(&earlier), &Progress::new()).await.unwrap();
+        let history = gather((GROUP, 2), &mut [], &[&earlier], &Progress::new()).await.unwrap().history;
 
         let lines = Vec::from_iter(history.lines().unwrap().flatten().filter(|line| key_of(line).is_some()));
         assert_eq!(lines, [ended(1, 0), closed(1, 5, true), ended(2, 0), ended(3, 40)]);
@@ -253,9 +328,9 @@ mod tests {
         let away = format!("http://{}", igra_ports::free_port().unwrap()).parse().unwrap();
 
         let gathered =
-            gather((GROUP, 2), &mut [Signer::at(&away, None, None)], Some(&earlier), &Progress::new()).await;
+            gather((GROUP, 2), &mut [Signer::at(&away, None, None)], &[&earlier], &Progress::new()).await;
 
-        let (history, told) = gathered.unwrap();
+        let Gathered { history, told, .. } = gathered.unwrap();
         assert_eq!((history.summary, told), (earlier.summary, Vec::new()));
         assert!(history.lines().unwrap().flatten().eq(earlier.lines().unwrap().flatten()));
     }

@@ -8,7 +8,7 @@ use kube::ResourceExt;
 use tokio::time::timeout;
 
 use crate::{
-    backup::{BackupLocation, Saved, saved},
+    backup::{BackupLocation, Saved, layout},
     cluster::Cluster,
     keys::companion::{CompanionSecret, Given},
 };
@@ -24,7 +24,7 @@ pub async fn newest(cluster: &Cluster, group: &SignerGroup, variables: Option<&P
         None => CompanionSecret::read(cluster, group, Role::Backup, Given::default()).await?.s3_variables(),
     };
     let place = BackupLocation::open_with(&declared.to, &group.name_any(), &variables)?;
-    let names = timeout(RESPONDS_WITHIN, saved::names(&place)).await;
+    let names = timeout(RESPONDS_WITHIN, layout::names(&place)).await;
     let wallet = group_of(&group.spec).context("the SignerGroup is not valid")?;
     let members = Vec::from_iter(wallet.members().iter().map(|member| member.transport));
     for name in names.ok().with_context(|| format!("{place} does not respond"))?? {

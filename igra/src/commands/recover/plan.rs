@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 
 use super::keys::KeyBackups;
 use crate::{
-    backup::{BackupLocation, Damaged, Saved, saved},
+    backup::{BackupLocation, Damaged, Saved, layout},
     cluster::{Cluster, SuspensionAnnotation, as_applied},
     keys::vault,
     policy::{Document, check_for, confirmation::show, describe, unknown_field},
@@ -47,7 +47,7 @@ pub async fn choose(
     named: Option<&str>,
     keys: &KeyBackups,
 ) -> Result<(Saved, String)> {
-    let names = saved::names(place).await?;
+    let names = layout::names(place).await?;
     for (at, name) in names.iter().enumerate().filter(|(_, name)| named.is_none_or(|named| named == *name)) {
         match (Saved::read(place, name, keys.address(), &keys.members()).await, names.get(at + 1)) {
             (Ok(Some(found)), _) => return Ok(found),
@@ -120,9 +120,9 @@ impl Plan {
             ensure!(
                 is_awaited || found.spec == wanted.spec,
                 "a different GroupPolicy {name} already exists: omit --policy if the existing policy is \
-                 newer, or run kubectl apply -f {}. If Flux or Argo CD created the GroupPolicy, suspend its \
+                 newer, or run {}. If Flux or Argo CD created the GroupPolicy, suspend its \
                  reconciliation first",
-                file.display()
+                crate::policy::file::apply_command(file)?
             );
         }
         let (new_policy, policy) =
@@ -352,14 +352,16 @@ mod tests {
 
     #[tokio::test]
     async fn the_frozen_backup_of_the_present_format_and_of_each_earlier_one_opens() {
-        let backups: [&str; saved::FORMAT as usize] = ["0.1-third/backup-1"];
-        for backup in backups {
+        let backups: [&str; crate::backup::saved::DIFFERENTIAL as usize] =
+            ["0.1-third/backup-1", "0.5/backup-2"];
+        for (backup, format) in backups.into_iter().zip(1..) {
             let folder = format!("{}/../releases/formats/{backup}", env!("CARGO_MANIFEST_DIR"));
             let keys = KeyBackups::find(folder.as_ref(), "till").unwrap();
 
             let (saved, by) =
                 choose(&BackupLocation::open(&folder, "till").unwrap(), None, &keys).await.unwrap();
 
+            assert_eq!(saved.about.format, format);
             let group: SignerGroup = serde_json::from_value(suspended(saved.group)).unwrap();
             assert_eq!(group_of(&group.spec).unwrap().id(), saved.about.group_id);
             assert!(SuspensionAnnotation::RECOVERING.has(&group, "gamma") && by == "owner");

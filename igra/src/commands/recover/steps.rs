@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use anyhow::{Context, Result, anyhow};
+use futures::future::join_all;
 use igra_api::{AcceptedToken, AdminRequest, ErrorCode, SavedStop, routes};
 use igra_core::StopView;
 use igra_crds::{ConditionType, GroupPolicy, RECOVERED, SignerGroup};
@@ -197,8 +198,9 @@ impl Recovery<'_> {
     /// Returns whether the group has moved, which it may have done after the backup. The inner error names a gap.
     pub async fn give_history(&self, members: &[PodExec]) -> Result<Result<bool>> {
         let (Plan { saved, signed, .. }, mut unknown, mut has_moved) = (self.plan, None, false);
-        for member in members {
-            let view = saved.history.give(member, &self.reason, self.timeout, self.progress).await?;
+        let give = |member| saved.history.give(member, &self.reason, self.timeout, self.progress);
+        for (member, view) in members.iter().zip(join_all(members.iter().map(give)).await) {
+            let view = view?;
             has_moved |= view.has_moved();
             match group_view::history(&view)?.lacks_through {
                 Some(lacks) => unknown = unknown.max(Some((lacks, view.virtual_daa))),
@@ -313,7 +315,7 @@ impl Recovery<'_> {
     async fn await_newest_policy(&self, members: &[PodExec]) -> Result<()> {
         let Some(newest) = self.awaited_policy() else { return Ok(()) };
         if self.newest_policy != self.plan.signed.as_ref().map(|signed| signed.hash()) {
-            self.progress.warn("the owners have signed a newer policy: apply it now with kubectl apply");
+            self.progress.warn("the owners have signed a newer policy: apply it now");
         }
         for member in members {
             let awaited = async || {

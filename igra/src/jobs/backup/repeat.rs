@@ -9,7 +9,7 @@ use tokio::time::{Instant, sleep, timeout};
 
 use super::{Attempt, BackupJob, LONGEST_RUN};
 use crate::{
-    backup::{BackupLocation, saved},
+    backup::{BackupLocation, layout},
     connect::is_refusal,
     jobs::{health, run::Sigterm},
     terminal::{Progress, in_words, now},
@@ -85,7 +85,7 @@ async fn repeat(interval: Duration, listen: Option<SocketAddr>, job: &BackupJob)
 async fn until_deleted(backup: Option<&(BackupLocation, String)>) {
     let Some((place, name)) = backup else { return pending().await };
     sleep(SPACING).await;
-    while saved::names(place).await.is_ok_and(|names| names.contains(name)) {
+    while layout::names(place).await.is_ok_and(|names| names.contains(name)) {
         sleep(SPACING).await;
     }
 }

@@ -42,7 +42,7 @@ mod tests {
     use igra_scripts::reserve::Reserve;
 
     use super::*;
-    use crate::backup::saved;
+    use crate::backup::layout;
 
     #[tokio::test]
     async fn a_replaced_reserve_keeps_its_descriptor_and_a_damaged_one_is_written_again() {
@@ -63,7 +63,7 @@ mod tests {
         for reserve in [old, new] {
             assert_eq!(Reserve::parse(&fs::read(path(&reserve)).unwrap()).unwrap(), reserve);
         }
-        assert!(saved::names(&place).await.unwrap().is_empty());
+        assert!(layout::names(&place).await.unwrap().is_empty());
     }
 
     #[tokio::test]

@@ -7,6 +7,7 @@ mod bridge;
 mod commands;
 mod connection;
 mod deposit_scripts;
+mod differential;
 mod edited_lists;
 mod exchange;
 mod far;
