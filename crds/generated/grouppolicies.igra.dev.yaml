@@ -210,7 +210,7 @@ spec:
                     items:
                       maxLength: 90
                       type: string
-                    maxItems: 256
+                    maxItems: 6000
                     type: array
                     x-kubernetes-list-type: set
                     x-kubernetes-validations:
@@ -226,7 +226,7 @@ spec:
                     items:
                       maxLength: 90
                       type: string
-                    maxItems: 256
+                    maxItems: 6000
                     type: array
                     x-kubernetes-list-type: set
                     x-kubernetes-validations:
@@ -238,7 +238,7 @@ spec:
                     description: |-
                       An address book for addresses that may be paid, as `name: address`. Approvers see the name next to the address,
                       and `igra pay` accepts the name in place of the address.
-                    maxProperties: 256
+                    maxProperties: 6000
                     type: object
                 type: object
                 x-kubernetes-validations:

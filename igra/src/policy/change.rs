@@ -167,7 +167,8 @@ impl Change {
         let changed = Document::parse(&self.file, serde_yaml::to_string(&wanted)?.as_bytes(), wanted.clone());
         let signed = self.sign(changed.context("the changed policy would be invalid")?)?;
         if let Some((_, signed)) = &signed {
-            wanted["spec"]["signed"] = signed.to_yaml().into();
+            file::check_fits(signed)?;
+            wanted = file::with_signatures(wanted, signed);
         }
         let text = edit::keeping_layout(&old, &wanted)
             .filter(|text| text.matches('#').count() >= old.matches('#').count())
@@ -216,7 +217,8 @@ impl CheckedChange {
         if let Some((owner, signed)) = &self.signed {
             file::write_text(file, text, content)?;
             owner.remember(signed);
-            progress.done(format!("changed and signed {place}. Next, apply it: kubectl apply -f {place}"));
+            progress
+                .done(format!("changed and signed {place}. Next, apply it: {}", file::apply_command(file)?));
             return Ok(());
         }
         // The suffix keeps `kubectl apply -f DIR` from applying the copy.
@@ -235,7 +237,7 @@ impl CheckedChange {
                 shell_word(&old.display().to_string())
             ),
             (None, Some(_)) => format!("each owner signs it: igra policy sign {place} --key KEY"),
-            (None, None) if *is_resource => format!("apply it: kubectl apply -f {place}"),
+            (None, None) if *is_resource => format!("apply it: {}", file::apply_command(file)?),
             (None, None) => {
                 "copy it to each member, or have the owners sign it if the group has any".to_owned()
             }

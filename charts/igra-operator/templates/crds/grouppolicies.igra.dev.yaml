@@ -215,7 +215,7 @@ spec:
                     items:
                       maxLength: 90
                       type: string
-                    maxItems: 256
+                    maxItems: 6000
                     type: array
                     x-kubernetes-list-type: set
                     x-kubernetes-validations:
@@ -231,7 +231,7 @@ spec:
                     items:
                       maxLength: 90
                       type: string
-                    maxItems: 256
+                    maxItems: 6000
                     type: array
                     x-kubernetes-list-type: set
                     x-kubernetes-validations:
@@ -243,7 +243,7 @@ spec:
                     description: |-
                       An address book for addresses that may be paid, as `name: address`. Approvers see the name next to the address,
                       and `igra pay` accepts the name in place of the address.
-                    maxProperties: 256
+                    maxProperties: 6000
                     type: object
                 type: object
                 x-kubernetes-validations:

@@ -162,8 +162,8 @@ impl Pin {
         let applied = signed_policy(&policy.spec).and_then(Result::ok);
         ensure!(
             applied.is_some_and(|applied| applied.hash() == signed.hash() && applied.lacks() == 0),
-            "a different policy is applied to the group: first run kubectl apply -f {}",
-            self.policy.display()
+            "a different policy is applied to the group: first run {}",
+            file::apply_command(&self.policy)?
         );
         replacement::check_operator(group)
     }

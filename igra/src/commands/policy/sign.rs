@@ -71,6 +71,9 @@ impl SignPolicy {
         for address in destinations.allow.iter().chain(&destinations.deny).chain(&rules.successor) {
             Script::of_address(network, address).with_context(|| format!("the policy names {address:?}"))?;
         }
+        if resource.is_some() {
+            file::check_fits(&signed)?;
+        }
         let loosens = old.as_ref().map(|old| loosens(&signed, &rules, old)).transpose()?;
         let key_file = self.key.clone().or_else(|| Credentials::owner_key_for(signed.binding().group));
         let key_file =
@@ -110,7 +113,7 @@ impl SignPolicy {
         // Otherwise the copy of the key in the credentials would take an earlier policy for the last one.
         let own = Credentials::owner_key_for(signed.binding().group).filter(|own| *own != key_file);
         own.iter().for_each(|own| Record::beside(own).add(&signed));
-        self.report(&signed, &file, is_resource, loosens);
+        self.report(&signed, &file, is_resource.then(|| file::apply_command(&file)).transpose()?, loosens);
         Ok(())
     }
 
@@ -228,7 +231,13 @@ impl SignPolicy {
         ))
     }
 
-    fn report(&self, signed: &SignedPolicy, file: &Path, is_resource: bool, loosens: Option<Vec<String>>) {
+    fn report(
+        &self,
+        signed: &SignedPolicy,
+        file: &Path,
+        apply: Option<String>,
+        loosens: Option<Vec<String>>,
+    ) {
         let (hash, owners, lacks, file) =
             (signed.hash(), signed.binding().owners, signed.lacks(), file.display().to_string());
         match self.output {
@@ -243,9 +252,9 @@ impl SignPolicy {
                 println!("Signed. {lacks} more must sign: send {file} to the next owner.")
             }
             Output::Text => {
-                match is_resource {
-                    true => println!("The policy has enough signatures. Apply it: kubectl apply -f {file}"),
-                    false => println!("The policy has enough signatures. Copy {file} to each member."),
+                match apply {
+                    Some(apply) => println!("The policy has enough signatures. Apply it: {apply}"),
+                    None => println!("The policy has enough signatures. Copy {file} to each member."),
                 }
                 println!("hash of the policy  {hash}\nhash of the owners  {owners}");
             }

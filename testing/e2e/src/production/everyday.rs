@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use anyhow::{Result, ensure};
+use anyhow::{Context, Result, ensure};
 
 use super::{follow_the_guide, recreated::lose_disks};
 use crate::{quick_start::commands_in, recipient, s3::S3, shell::Shell, stage::Stage, status::Status};
@@ -43,9 +43,11 @@ async fn play(shell: &Shell<'_>, payee: &str) -> Result<String> {
         shell.commands("guides/connect-an-application.md", "Create credentials for your application")?;
     let application = change(shell, &(create.replace("treasury/", "") + &sign_and_apply), 6).await?;
 
+    allow_many(shell, &sign_and_apply).await?;
+
     shell.run(&format!("igra pay {payee} 60 --id large --group {GROUP} --timeout 0s")).await?;
     shell.back_up_now(GROUP).await?;
-    lose_disks(shell).await?;
+    lose_disks(shell, "--server-side --force-conflicts").await?;
     let lost = Status::with(shell, GROUP, "igra recover").await?;
     lost.says(&["cannot pay: 0 of 4"])?.holds(shell, payee).await?;
     Status::with(shell, GROUP, "state    ready").await?.holds(shell, payee).await?;
@@ -69,12 +71,41 @@ async fn change(shell: &Shell<'_>, commands: &str, most: usize) -> Result<usize>
         "owners see more than the change: {told}"
     );
     ensure!(comments()? == before, "the policy has lost a comment");
-    // The annotation makes the kubelet deliver the policy and the tokens at once.
-    shell
-        .run(&format!(
-            "sleep 2; kubectl annotate pods --all -n {GROUP} --overwrite policy=$(date +%s)
-             kubectl wait grouppolicy {GROUP} -n {GROUP} --for=condition=Programmed --timeout 3m"
-        ))
-        .await?;
+    await_policy(shell).await?;
     Ok(count)
+}
+
+/// Fills the policy with recipients, so that the backup and the recovery have the largest policy.
+async fn allow_many(shell: &Shell<'_>, sign_and_apply: &str) -> Result<()> {
+    let sign = sign_and_apply.replace("policy.yaml", POLICY).replace("policy sign", "policy sign --yes");
+    let sign = String::from_iter(sign.split_inclusive('\n').filter(|it| it.starts_with("igra")));
+    let file = shell.folder.join(POLICY);
+    let before = fs::read_to_string(&file)?;
+    fs::write(file.with_added_extension("old"), &before)?;
+    let allow = |count| {
+        let mut policy: serde_yaml::Value = serde_yaml::from_str(&before)?;
+        let allowed = policy["spec"]["destinations"]["allow"].as_sequence_mut().context("no allow list")?;
+        allowed.resize_with(count, || recipient::new_address().into());
+        anyhow::Ok(fs::write(&file, serde_yaml::to_string(&policy)?)?)
+    };
+    allow(6_000)?;
+    shell.refused(&sign, "about 5 000 recipients").await?;
+    allow(5_000)?;
+    shell
+        .run(&format!("{{ {sign} }} 2> described | sed -n 's/.*Apply it: //p' | grep kubectl | sh -e"))
+        .await?;
+    await_policy(shell).await?;
+    let allowed =
+        format!("kubectl get grouppolicy {GROUP} -n {GROUP} -o jsonpath={{.spec.destinations.allow}}");
+    ensure!(shell.run(&allowed).await?.split(',').count() == 5_000, "the cluster has the earlier policy");
+    Ok(())
+}
+
+/// The annotation makes the kubelet deliver the policy and the tokens at once.
+async fn await_policy(shell: &Shell<'_>) -> Result<()> {
+    let wait = format!(
+        "sleep 2; kubectl annotate pods --all -n {GROUP} --overwrite policy=$(date +%s)
+         kubectl wait grouppolicy {GROUP} -n {GROUP} --for=condition=Programmed --timeout 3m"
+    );
+    shell.run(&wait).await.map(drop)
 }

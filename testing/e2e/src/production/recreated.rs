@@ -52,7 +52,7 @@ async fn play(shell: &Shell<'_>, payee: &str) -> Result<String> {
     // Without an answer to its question, the command only shows the newest backup.
     prints(shell, &format!("{RECOVER} < /dev/null"), &["stolen", "Its timelock restarts"]).await?;
 
-    lose_disks(shell).await?;
+    lose_disks(shell, "").await?;
     shell.run("igra policy confirm production/policy.yaml --group fund --yes --timeout 4m").await?;
     for request in [&paid, &frozen, &cancelled, &timelocked] {
         shell.run(&format!("{request} --timeout 0s || true")).await?;
@@ -95,7 +95,7 @@ pub(super) async fn change_policy(shell: &Shell<'_>, change: impl FnOnce(&mut Va
 }
 
 /// The Secrets stay, as they do with SOPS or External Secrets.
-pub(super) async fn lose_disks(shell: &Shell<'_>) -> Result<()> {
+pub(super) async fn lose_disks(shell: &Shell<'_>, apply_flags: &str) -> Result<()> {
     let group = shell.group;
     shell
         .run(&format!(
@@ -104,7 +104,7 @@ pub(super) async fn lose_disks(shell: &Shell<'_>) -> Result<()> {
              done
              kubectl delete signergroup {group} -n {group} --cascade=foreground
              kubectl delete pvc --all -n {group}
-             kubectl apply -k production",
+             kubectl apply {apply_flags} -k production",
         ))
         .await
         .map(drop)
