@@ -133,6 +133,9 @@ struct Bench {
     /// Measure only what a payment costs after millions of others, and pass the arguments to igra-devnet history.
     #[arg(long, group = "what")]
     history: bool,
+    /// Time only each feature through each interface, and pass the arguments to igra-devnet features.
+    #[arg(long, group = "what")]
+    features: bool,
     /// Passed to igra-devnet bench.
     #[arg(trailing_var_arg = true, allow_hyphen_values = true)]
     arguments: Vec<String>,
@@ -306,6 +309,7 @@ fn measure(places: &Places, bench: &Bench) -> Result<()> {
         ("pool", bench.pool),
         ("disk", bench.disk),
         ("history", bench.history),
+        ("features", bench.features),
     ];
     let feature = features.into_iter().find_map(|(name, is_chosen)| is_chosen.then_some(name));
     if !bench.group_only && feature.is_none() {
@@ -315,6 +319,13 @@ fn measure(places: &Places, bench: &Bench) -> Result<()> {
     let released = |name: &str| places.target.join("release").join(name);
     if let Some(feature) = feature {
         let mut devnet = command(released("igra-devnet"), &[feature]);
+        if bench.features {
+            setup::provide_scripts(places)?;
+            devnet
+                .env("IGRA_SCRIPTS", setup::scripts_folder(places))
+                .env("IGRA_CLIENTS", places.root.join("clients"));
+            devnet.env("PATH", setup::path_with_interpreters(places));
+        }
         return streamed(devnet.args(&bench.arguments).env("IGRA_HISTORIES", places.cache.join("histories")));
     }
     if bench.steps {

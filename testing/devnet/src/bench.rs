@@ -4,6 +4,7 @@
 mod compare;
 pub mod deposits;
 pub mod disk;
+pub mod features;
 mod floor;
 pub mod history;
 mod list;

@@ -8,8 +8,8 @@ use igra_devnet::{
     Node, NodeOptions, Profile, SHORTEST_MEMORY, Testbed, TestbedOptions,
     attack::{self, Attack, AttackOptions},
     bench::{
-        self, BenchOptions, Plan, deposits::DepositsPlan, disk::DiskPlan, history::HistoryPlan,
-        pool::PoolPlan, reserve::ReservePlan,
+        self, BenchOptions, Plan, deposits::DepositsPlan, disk::DiskPlan, features::FeaturesPlan,
+        history::HistoryPlan, pool::PoolPlan, reserve::ReservePlan,
     },
     books,
     client::{self, ClientOptions},
@@ -76,6 +76,8 @@ enum Command {
     Disk(DiskPlan),
     /// Measures what a payment costs a group that has already made millions of them.
     History(HistoryPlan),
+    /// Times each feature through each interface, with a long history and with a tenfold input.
+    Features(FeaturesPlan),
     /// Attacks a group as any client could, and shows the effect on honest payments.
     Attack(AttackCommand),
     /// Lets a group with a Kaspa node for each member pay while signers and nodes fail, and checks its promises.
@@ -238,6 +240,7 @@ async fn main() -> ExitCode {
         Command::Pool(plan) => bench::pool::run(plan, stop_signal()).await,
         Command::Disk(plan) => bench::disk::run(plan, stop_signal()).await,
         Command::History(plan) => bench::history::run(plan, stop_signal()).await,
+        Command::Features(plan) => bench::features::run(plan, stop_signal()).await,
         Command::Attack(command) => {
             let AttackCommand { only, seconds, signer_bin } = command;
             attack::run(AttackOptions { only, seconds, signer_bin }, stop_signal()).await

@@ -5,7 +5,7 @@ mod synthetic;
 
 use std::{
     fs,
-    path::PathBuf,
+    path::{Path, PathBuf},
     pin::pin,
     time::{Duration, Instant},
 };
@@ -17,6 +17,7 @@ use serde::Serialize;
 use serde_json::json;
 use tokio::{task::spawn_blocking, time::sleep_until};
 
+pub(super) use self::synthetic::time_to_write;
 use self::{signatures::Signatures, synthetic::Cache};
 use super::funds_for;
 use crate::{
@@ -122,7 +123,7 @@ pub async fn run(plan: HistoryPlan, stop: impl Future<Output = ()>) -> anyhow::R
     Ok(())
 }
 
-fn final_depth() -> u64 {
+pub(super) fn final_depth() -> u64 {
     Depths::default().settled
 }
 
@@ -145,28 +146,74 @@ async fn add_history(
         return pay_until_final(testbed, rate, u32::try_from(payments.div_ceil(rate.into()))?, progress)
             .await;
     }
-    let sample = testbed.fleet.signers[0].store();
-    // The load decides how many payments share a transaction.
-    let folder = format!("{}-of-{}-at-{}", plan.threshold, plan.members, plan.load);
-    let folder = plan.cache.as_deref().context("pass --cache or --pay-at")?.join(folder);
-    let cache = Cache::of(&folder, &sample, payments)?;
-    if !cache.exists() {
-        pay_until_final(testbed, plan.load, SAMPLE_SECONDS, progress).await?;
-    }
-    for signer in &mut testbed.fleet.signers {
-        signer.stop().await?;
-    }
-    let (stores, progress) = (Vec::from_iter(testbed.fleet.signers.iter().map(Signer::store)), *progress);
-    let copying = spawn_blocking(move || {
-        if !cache.exists() {
-            cache.write(&sample, &progress)?;
-        }
-        stores.iter().try_for_each(|store| cache.add_to(store))
-    });
-    copying.await??;
-    testbed.fleet.start_signers()?;
-    testbed.fleet.await_ready(READY_WITHIN).await?;
+    let cache = plan.cache.as_deref().context("pass --cache or --pay-at")?;
+    let histories = Synthetic::new(cache, None, (plan.threshold, plan.members), plan.load);
+    histories.write(testbed, &[payments], progress).await?;
+    histories.add(testbed, payments).await?;
     Ok(payments)
+}
+
+/// The synthetic histories of one kind of group.
+pub(super) struct Synthetic {
+    folder: PathBuf,
+    /// The requests per second, which decide how many payments share a transaction.
+    rate: u32,
+}
+
+impl Synthetic {
+    /// Other programs than these get histories of their own, because they may store other rows.
+    pub(super) fn new(
+        cache: &Path,
+        programs: Option<&Path>,
+        (threshold, members): (u8, u8),
+        rate: u32,
+    ) -> Self {
+        let of =
+            programs.map(|it| format!("-{:.8}", blake3::hash(it.as_os_str().as_encoded_bytes()).to_hex()));
+        Self {
+            folder: cache.join(format!("{threshold}-of-{members}-at-{rate}{}", of.unwrap_or_default())),
+            rate,
+        }
+    }
+
+    /// Writes the histories that the cache lacks. The group then pays a sample, and is left stopped.
+    pub(super) async fn write(
+        &self,
+        testbed: &mut Testbed,
+        sizes: &[u64],
+        progress: &Progress,
+    ) -> anyhow::Result<()> {
+        let (sample, progress) = (testbed.fleet.signers[0].store(), *progress);
+        let caches = sizes.iter().map(|payments| Cache::of(&self.folder, &sample, *payments));
+        let caches = caches.collect::<anyhow::Result<Vec<_>>>()?;
+        if caches.iter().all(Cache::exists) {
+            return Ok(());
+        }
+        pay_until_final(testbed, self.rate, SAMPLE_SECONDS, &progress).await?;
+        stop_all(&mut testbed.fleet).await?;
+        let write =
+            move || caches.iter().filter(|it| !it.exists()).try_for_each(|it| it.write(&sample, &progress));
+        spawn_blocking(write).await?
+    }
+
+    /// Restarts the members with a history that was written before.
+    pub(super) async fn add(&self, testbed: &mut Testbed, payments: u64) -> anyhow::Result<()> {
+        stop_all(&mut testbed.fleet).await?;
+        let stores = Vec::from_iter(testbed.fleet.signers.iter().map(Signer::store));
+        let cache = Cache::of(&self.folder, &stores[0], payments)?;
+        spawn_blocking(move || stores.iter().try_for_each(|store| cache.add_to(store))).await??;
+        testbed.fleet.start_signers()?;
+        testbed.fleet.await_ready(READY_WITHIN).await
+    }
+}
+
+async fn stop_all(fleet: &mut Fleet) -> anyhow::Result<()> {
+    for signer in &mut fleet.signers {
+        if signer.is_running() {
+            signer.stop().await?;
+        }
+    }
+    Ok(())
 }
 
 async fn pay_until_final(

@@ -5,6 +5,7 @@ use std::{
     collections::BTreeMap,
     fs::{self, File},
     path::{Path, PathBuf},
+    time::{Duration, Instant},
 };
 
 use anyhow::{Context, ensure};
@@ -30,7 +31,7 @@ const ROWS_AT_ONCE: usize = 10_000;
 const SIGNERS_FILTER: &str = "filter_policy=bloomfilter:10:false";
 
 /// The kinds of rows that final payments leave behind.
-const KINDS: [Kind; 12] = [
+const KINDS: [Kind; 13] = [
     Kind::new("approval", b"", 8, Order::Numbered),
     Kind::new("audit", b"", 8, Order::Numbered),
     Kind::new("books", b"b", 41, Order::Numbered),
@@ -41,6 +42,7 @@ const KINDS: [Kind; 12] = [
     Kind::new("partial", b"", 32, Order::Random),
     Kind::new("partial", b"s", 33, Order::Random),
     Kind::new("proposal", b"", 32, Order::Random),
+    Kind::new("recipients", b"", 40, Order::Random),
     Kind::new("spend", b"", 36, Order::Random),
     Kind::new("tombstone", b"", 32, Order::Random),
 ];
@@ -131,7 +133,10 @@ impl Cache {
             db.write(batch)?;
         }
         drop((own, db));
-        fs::copy(store.join("SYNCED"), both.join("SYNCED"))?;
+        // A signer takes a database with a copied `ORIGIN` for a restored one.
+        for file in ["SYNCED", "ORIGIN"].into_iter().filter(|file| store.join(file).exists()) {
+            fs::rename(store.join(file), both.join(file))?;
+        }
         fs::remove_dir_all(store)?;
         Ok(fs::rename(both, store)?)
     }
@@ -175,6 +180,24 @@ impl Kind {
         key.resize_with(self.key_bytes.max(key.len()), rand::random);
         key
     }
+}
+
+/// How long a new database takes to write and sync the rows of a stopped member. Reading them does not count.
+pub(in crate::bench) fn time_to_write(store: &Path) -> anyhow::Result<Duration> {
+    let (folder, mut time) = (tempfile::tempdir_in(store.with_file_name(""))?, Duration::ZERO);
+    let (own, db) = (open(store, store)?, open(folder.path(), store)?);
+    for family in Db::list_cf(&Options::default(), store)? {
+        let mut rows = own.iterator_cf(handle(&own, &family)?, IteratorMode::Start).peekable();
+        while rows.peek().is_some() {
+            let page = rows.by_ref().take(ROWS_AT_ONCE).collect::<Result<Vec<_>, _>>()?;
+            let (began, to, mut batch) = (Instant::now(), handle(&db, &family)?, WriteBatch::default());
+            page.iter().for_each(|(key, value)| batch.put_cf(to, key, value));
+            db.write(batch)?;
+            db.flush_wal(true)?;
+            time += began.elapsed();
+        }
+    }
+    Ok(time)
 }
 
 /// Fails if the signer has got rows that a history would lack.
