@@ -41,7 +41,7 @@ jobs:
       fail-fast: false
       matrix:
         # The last two share a job, so that the Dockerfile links the RocksDB that its own builder has compiled.
-        suite: [companions, long-tests, faults, lifecycle, recovery, moves, machines, platform, semver, macos, packages, "rocksdb,dockerfile"]
+        suite: [groups, companions, long-tests, faults, lifecycle, recovery, moves, machines, platform, semver, macos, packages, "rocksdb,dockerfile"]
     runs-on: ubuntu-24.04
     timeout-minutes: 360
     container:

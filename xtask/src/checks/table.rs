@@ -23,6 +23,13 @@ pub const OTHER_TEST_PROGRAMS: [(&str, &str); 4] = [
     ("testing/sim", "simulations"),
 ];
 
+/// The test program with whole groups of signers, and the long suite that runs most of its tests.
+pub const GROUPS: (&str, &str) = ("testing/devnet/tests/scenarios/main.rs", "groups");
+
+/// The modules of that program that stay in the gate, because they guard against paying twice or paying what is stopped.
+pub const GROUPS_IN_THE_GATE: [&str; 8] =
+    ["commands", "held", "lists", "pinned", "restored", "stops", "takeover", "void"];
+
 /// The rounds run one after the other, after setup and the build. Within a round, the lanes run side by side.
 pub const ROUNDS: &[(Tier, &[Step])] = &[
     (
@@ -74,6 +81,7 @@ pub const ROUNDS: &[(Tier, &[Step])] = &[
     (
         Tier::Long,
         &[
+            tests(GROUPS.1, "whole groups of signers on a Kaspa node", Sharing::Tests).with(FOR_INTEGRATION),
             tests(
                 "companions",
                 "the reserve, the forwarder, the bridge, the exchange and the pool",

@@ -1,15 +1,16 @@
 //! Builds the test programs, lists their tests, and assigns each test to one step:
 //!
 //! 1. An ignored test names its step: `#[ignore = "takes minutes; cargo xtask test --only long-tests"]`.
-//! 2. Any other test of a program with `test = false` belongs to the step in [`OTHER_TEST_PROGRAMS`].
-//! 3. The rest is what plain `cargo test` runs, and belongs to [`UNIT`].
+//! 2. A test of the program [`GROUPS`] belongs to its long suite, unless its module is in [`GROUPS_IN_THE_GATE`].
+//! 3. Any other test of a program with `test = false` belongs to the step in [`OTHER_TEST_PROGRAMS`].
+//! 4. The rest is what plain `cargo test` runs, and belongs to [`UNIT`].
 
 use std::{collections::BTreeMap, path::PathBuf, process::Command};
 
 use anyhow::{Context, Result};
 use serde_json::Value;
 
-use super::table::{self, Build, OTHER_TEST_PROGRAMS, UNIT, Work};
+use super::table::{self, Build, GROUPS, GROUPS_IN_THE_GATE, OTHER_TEST_PROGRAMS, UNIT, Work};
 use crate::{
     places::Places,
     programs::{command, output, text_of},
@@ -91,7 +92,7 @@ impl TestProgram {
         let mut reasons = self.reasons()?;
         let tests = self.list(&["--list"])?.into_iter().map(|name| (reasons.remove(&name), name));
         let assign = |(reason, name): (Option<String>, String)| {
-            let step = reason.as_deref().map_or_else(|| self.usual_step(), step_named_by);
+            let step = reason.as_deref().map_or_else(|| self.usual_step(&name), step_named_by);
             let step = step.with_context(|| format!("no step runs the test {name} of {}", self.name))?;
             Ok(RustTest { name, step, reason })
         };
@@ -117,9 +118,14 @@ impl TestProgram {
         Ok(printed.lines().filter_map(|line| line.strip_suffix(": test")).map(str::to_owned).collect())
     }
 
-    fn usual_step(&self) -> Result<&'static str> {
+    fn usual_step(&self, test: &str) -> Result<&'static str> {
         if self.target.is_tested {
             return Ok(UNIT);
+        }
+        let is_in_gate =
+            test.split_once("::").is_some_and(|(module, _)| GROUPS_IN_THE_GATE.contains(&module));
+        if self.name == GROUPS.0 && !is_in_gate {
+            return Ok(GROUPS.1);
         }
         let found = OTHER_TEST_PROGRAMS.iter().find(|(folder, _)| self.target.package.ends_with(folder));
         found

@@ -21,7 +21,7 @@ fn the_two_commands_of_ci_run_each_step_of_the_gate_once() {
 fn a_family_includes_its_long_suites_only_with_all() {
     assert_eq!(selected("--only end-to-end"), ["smoke", "cluster"]);
     assert_eq!(selected("--only tests"), ["unit", "doc-tests", "simulations", "integration"]);
-    assert_eq!(selected("--only tests --all")[4..], ["companions", "long-tests"]);
+    assert_eq!(selected("--only tests --all")[4..], ["groups", "companions", "long-tests"]);
     assert_eq!(selected("--only moves,ruff"), ["ruff", "moves"]);
 }
 
