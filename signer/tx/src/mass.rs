@@ -82,6 +82,12 @@ impl Masses {
         Sompi(self.relay_mass().saturating_mul(MINIMUM_SOMPI_PER_GRAM))
     }
 
+    /// Whether it leaves a quarter of a block's storage mass to others. Unless the network is busy, a transaction pays
+    /// nothing for that mass, so miners take it last, and only if it still fits.
+    pub fn leaves_room(&self, network: Network) -> bool {
+        self.storage <= kaspa::params(network).block_mass_limits.storage / 4 * 3
+    }
+
     /// The first mass that is over its limit: its name, its value and the limit.
     pub(crate) fn over_limit(&self, network: Network) -> Option<(&'static str, u64, u64)> {
         let limits = kaspa::params(network).block_mass_limits;

@@ -163,6 +163,30 @@ fn on_a_busy_network_a_batch_is_as_small_as_the_limit_on_its_fee_demands() {
 }
 
 #[test]
+fn a_batch_of_small_payments_leaves_room_in_its_block() {
+    for (count, sompi) in [(50, 100_000_000), (49, 100_000_000), (25, 50_000_000), (2, 4_100_000)] {
+        let mut signer = batching(0, 64, 200);
+        let coins = (1..=9).map(|number| coin(&signer.group, number, 50_000)).collect();
+        signer.take(Input::Wallet(crate::WalletUpdate {
+            virtual_daa: 100,
+            coins,
+            predecessor: Vec::new(),
+            fee_rate: FeeRate::new(100),
+            synced: true,
+        }));
+        for id in 1..=count {
+            signer.take_and_sign(Input::Event(event_of(id, sompi)));
+        }
+
+        let proposed = signer.after(200).proposals();
+
+        let storage = |proposal| igra_tx::Masses::of(&signer.group, proposal).unwrap().storage;
+        let masses = Vec::from_iter(proposed.iter().map(storage));
+        assert!(!masses.is_empty() && masses.iter().all(|mass| *mass <= 375_000), "{count}: {masses:?}");
+    }
+}
+
+#[test]
 fn a_batch_of_more_events_than_the_policy_allows_is_refused() {
     let mut signer = batching(1, 1, 0);
     for id in 1..=2 {

@@ -7,6 +7,8 @@
 //! A request that members name in a refusal is proposed alone for a while, so that it does not delay others. If *live*
 //! (not yet impossible) approvals anchor several requests to the same UTXO, one transaction pays them all.
 
+use igra_tx::Masses;
+
 use crate::{
     facts::Facts,
     parts::turns::{PendingPayment, WINDOW},
@@ -115,13 +117,16 @@ impl<R: Rules> Facts<'_, R> {
         events: &[EventKey],
         avoid: &BTreeSet<Outpoint>,
     ) -> (Vec<EventKey>, Result<Proposal, DraftError>) {
-        let mut tried = self.allowed_together(events);
+        let (group, mut tried) = (&self.setup.group, self.allowed_together(events));
         if tried.is_empty() {
             tried.extend(events.first());
         }
         loop {
             let drafted = self.draft_payments(&tried, avoid, &[]);
-            let fits = drafted.as_ref().is_ok_and(|proposal| proposal.fee() < Some(self.policy.fee.max));
+            let fits = drafted.as_ref().is_ok_and(|proposal| {
+                proposal.fee() < Some(self.policy.fee.max)
+                    && Masses::of(group, proposal).is_some_and(|masses| masses.leaves_room(group.network()))
+            });
             if fits || tried.len() <= 1 {
                 return (tried, drafted.map(|draft| self.mined(draft)));
             }
