@@ -7,7 +7,10 @@ use clap::{Args, builder::ArgPredicate::IsPresent};
 use igra_api::{ErrorCode, EventAnswer};
 use igra_config::text::{plural, visible};
 use igra_core::SessionState;
-use igra_events::{command::Command, event_key};
+use igra_events::{
+    command::{self, Command},
+    event_key,
+};
 use igra_tx::{EventKey, ProposalKind};
 use serde_json::json;
 
@@ -106,12 +109,10 @@ impl Cancel {
         let open = review.with(ReviewedLine::is_open);
         if !open.is_empty() {
             confirm::ask(&format!("Cancel {} permanently?", count_and_total(&open)), self.yes)?;
-            let cancels =
-                Vec::from_iter(open.iter().map(|ListPayment { key, request, .. }| admin_commands::Cancel {
-                    event: *key,
-                    reason: self.reason.clone(),
-                    request: (request.source.clone(), request.id.clone()),
-                }));
+            let cancels = Vec::from_iter(open.iter().map(|ListPayment { key, request, .. }| {
+                let request = (request.source.clone(), request.id.clone());
+                command::Cancel::new(*key, self.reason.clone(), Some(request))
+            }));
             let key = || Credentials::key(access.as_ref(), &self.key_file);
             let (accepted, failures) =
                 admin_commands::cancel_all(signers, &cancels, wallet.group, key).await?;

@@ -4,11 +4,10 @@ use std::{borrow::Borrow, cell::OnceCell};
 
 use anyhow::{Result, anyhow, ensure};
 use futures::future::join_all;
-use igra_api::{AdminRequest, ClearHalt, ErrorCode, Refusal, routes};
-use igra_events::command::{Command, SignedCommand};
+use igra_api::{AdminRequest, ClearHalt, ErrorCode, Refusal, client, routes};
+use igra_events::command::{Cancel, Cancels, Command, SignedCommand};
 use igra_group::GroupId;
 use igra_keys::ApproverKey;
-use igra_tx::EventKey;
 
 use crate::{
     connect::{Round, Signer, is_refusal},
@@ -51,14 +50,6 @@ pub async fn send<K: Borrow<ApproverKey>>(
     Ok(join_all(commands.into_iter().zip(by_token).map(retry)).await)
 }
 
-/// The cancel of one request.
-pub struct Cancel {
-    pub event: EventKey,
-    pub reason: String,
-    /// The source and the id.
-    pub request: (String, String),
-}
-
 /// Returns the members that have accepted all cancels, and the others with their first error. `key` is called at most once.
 pub async fn cancel_all<K: Borrow<ApproverKey>>(
     signers: &mut [Signer],
@@ -68,23 +59,49 @@ pub async fn cancel_all<K: Borrow<ApproverKey>>(
 ) -> Result<(Vec<String>, Failures)> {
     let (bar, read, mut failures) =
         (Bar::new("cancelled", cancels.len()), OnceCell::new(), Failures::default());
-    for Cancel { event, reason, request } in cancels {
-        let command =
-            Command::Cancel { event: *event, reason: reason.clone(), request: Some(request.clone()) };
-        let commands = signers.iter_mut().map(|signer| (signer, command.clone())).collect();
-        let key = || {
-            if read.get().is_none() {
-                let _ = read.set(key()?);
-            }
-            Ok(read.get().and_then(Option::as_ref).map(K::borrow))
-        };
-        let responses = send(commands, group, key).await?;
+    let key = || {
+        if read.get().is_none() {
+            let _ = read.set(key()?);
+        }
+        Ok(read.get().and_then(Option::as_ref).map(K::borrow))
+    };
+    let mut note = |member: &str, response: Result<()>| {
+        match response {
+            Err(error) if is_refusal(&error, ErrorCode::GroupMoved) => return Err(error),
+            Err(error) if !failures.has(member) => failures.add(member, error),
+            Err(_) | Ok(()) => {}
+        }
+        Ok(())
+    };
+    // No member's single cancels may delay the other members, so they come last.
+    let mut refused = Vec::new();
+    for part in cancels.chunks(Cancels::MOST) {
+        let all = Command::CancelMany(Cancels::new(part.to_vec()));
+        let responses = send(signers.iter_mut().map(|it| (it, all.clone())).collect(), group, key).await?;
+        let mut members = Vec::new();
         for (Signer { member, .. }, response) in signers.iter().zip(responses) {
             match response {
-                Err(error) if is_refusal(&error, ErrorCode::GroupMoved) => return Err(error),
-                Err(error) if !failures.has(member) => failures.add(member, error),
-                Err(_) | Ok(()) => {}
+                Err(error) if is_about_the_command(&error) => members.push(member.clone()),
+                response => note(member, response)?,
             }
+        }
+        match members.is_empty() {
+            true => part.iter().for_each(|_| bar.step()),
+            false => refused.extend(part.iter().map(|cancel| (cancel, members.clone()))),
+        }
+    }
+    // One request can be the cause of a refusal, and a member of 0.4 takes only single cancels.
+    let mut unwell = Vec::new();
+    for (cancel, mut members) in refused {
+        members.retain(|member| !unwell.contains(member));
+        let mut asked = Vec::from_iter(signers.iter_mut().filter(|it| members.contains(&it.member)));
+        let commands = asked.iter_mut().map(|it| (&mut **it, cancel.clone().into())).collect();
+        let responses = send(commands, group, key).await?;
+        for (Signer { member, .. }, response) in asked.into_iter().zip(responses) {
+            if response.as_ref().is_err_and(|error| !is_about_the_command(error)) {
+                unwell.push(member.clone());
+            }
+            note(member, response)?;
         }
         bar.step();
     }
@@ -146,6 +163,7 @@ async fn with_token(signer: &mut Signer, command: &Command) -> Result<()> {
         Command::Cancel { event, reason, .. } => {
             signer.call(routes::FORBID.of(event), &AdminRequest::new(reason)).await.map(drop)
         }
+        Command::CancelMany(cancels) => signer.call(routes::FORBID_MANY, &cancels).await.map(drop),
         Command::Resume { halt, reason } => {
             signer.call(routes::CLEAR_HALT, &ClearHalt::new(reason, Some(halt))).await.map(drop)
         }
@@ -170,6 +188,15 @@ async fn signed(signer: &mut Signer, command: Command, group: GroupId, key: &App
         Err(error) if is_refusal(&error, ErrorCode::ChallengeInvalid) => attempt().await,
         response => response,
     }
+}
+
+/// Whether the member, or its proxy, may accept another command.
+fn is_about_the_command(error: &anyhow::Error) -> bool {
+    let status = match error.downcast_ref() {
+        Some(client::Error::Foreign(status)) => Some(status.as_u16()),
+        _ => error.downcast_ref().map(|refusal: &Refusal| refusal.status),
+    };
+    matches!(status, Some(400 | 403 | 404 | 413))
 }
 
 fn lacks_role(error: &anyhow::Error) -> bool {

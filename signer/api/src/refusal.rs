@@ -67,8 +67,8 @@ pub enum ErrorCode {
     AuditUnreadable,
     /// 409: The member could not copy its database.
     BackupFailed,
-    /// 413: The body is larger than 32 KiB, than 256 KiB for `/rpc` and `/v1/search`, or than 2 MiB for a
-    /// payment history. Detail: `allowedBytes`.
+    /// 413: The body is larger than 32 KiB, than 256 KiB for a route that takes many requests, or than 2 MiB for
+    /// a payment history. Detail: `allowedBytes`.
     BodyTooLarge,
     /// 503: The queue for this kind of request is full (see docs/reference/api.md#limits). Detail: `waiting`.
     Busy,

@@ -7,7 +7,7 @@ use igra_config::Role::{self, Admin, Backup, Halt, Read, Submit};
 use igra_core::Ruling;
 use igra_events::{
     RequestJson, Submission,
-    command::{Challenge, SignedCommand},
+    command::{Cancels, Challenge, SignedCommand},
 };
 use igra_tx::EventKey;
 use schemars::{JsonSchema, Schema, SchemaGenerator};
@@ -70,6 +70,8 @@ routes! {
     CANCEL: POST "/v1/events/{key}/cancel", With(Admin), AdminCommand, AdminRequest => EventAnswer;
     /// Cancels a payment request, even if this member has not received it yet
     FORBID: POST "/v1/events/{key}/forbid", With(Admin), AdminCommand, AdminRequest => EventAnswer;
+    /// Cancels many payment requests, even if this member has not received them yet. It skips those that have ended
+    FORBID_MANY: POST "/v1/cancels", With(Admin), AdminCommand, Cancels => GroupAnswer;
     /// Declares that the missing UTXOs of a payment are lost for good. If they reappear, it may be paid twice
     LOST: POST "/v1/events/{key}/lost", With(Admin), AdminCommand, AdminRequest => EventAnswer;
     /// Declares that the transaction in `maybePaidBy` is in the chain, and so paid the request

@@ -35,6 +35,32 @@ pub enum Command {
         /// 1 to 500 bytes without control characters, kept forever.
         reason: String,
     },
+    /// Never pay these requests. If the person may not cancel one of them, none is cancelled. Those that have ended are
+    /// skipped without an error.
+    CancelMany(Cancels),
+}
+
+/// The cancels of many requests.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct Cancels {
+    /// At most 128.
+    #[schemars(length(max = Cancels::MOST))]
+    pub cancels: Vec<Cancel>,
+}
+
+/// One of many cancels.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, BorshSerialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+#[non_exhaustive]
+pub struct Cancel {
+    /// The request's event key.
+    pub event: EventKey,
+    /// 1 to 500 bytes without control characters, kept forever.
+    pub reason: String,
+    /// The source and the id, as in the command `cancel`.
+    pub request: Option<(String, String)>,
 }
 
 /// A value that a member issues, to be signed together with a command.
@@ -72,6 +98,29 @@ impl Command {
     }
 }
 
+impl From<Cancel> for Command {
+    fn from(Cancel { event, reason, request }: Cancel) -> Self {
+        Self::Cancel { event, reason, request }
+    }
+}
+
+impl Cancels {
+    /// The most cancels of one command.
+    pub const MOST: usize = 128;
+
+    /// Joins cancels, without checking their number.
+    pub fn new(cancels: Vec<Cancel>) -> Self {
+        Self { cancels }
+    }
+}
+
+impl Cancel {
+    /// The cancel of one request.
+    pub fn new(event: EventKey, reason: String, request: Option<(String, String)>) -> Self {
+        Self { event, reason, request }
+    }
+}
+
 impl Challenge {
     /// A challenge of this member.
     pub fn new(member: String, nonce: String) -> Self {
@@ -100,10 +149,13 @@ mod tests {
             request: Some(("s".to_owned(), "i".to_owned())),
         };
         let resume = Command::Resume { halt: "h".to_owned(), reason: "r".to_owned() };
+        let one = Cancel::new(EventKey::from_bytes([9; 32]), "r".to_owned(), None);
+        let many = Command::CancelMany(Cancels::new(vec![one]));
 
         for (command, fields) in [
             (cancel, [vec![0], vec![9; 32], text("r"), vec![1], text("s"), text("i")].concat()),
             (resume, [vec![1], text("h"), text("r")].concat()),
+            (many, [vec![2], vec![1, 0, 0, 0], vec![9; 32], text("r"), vec![0]].concat()),
         ] {
             let bytes = [vec![7; 32], text("alpha"), text("n"), fields].concat();
             let expected = blake3::derive_key("igra.dev 2026 command v1", &bytes);

@@ -5,13 +5,10 @@ use std::time::Duration;
 use anyhow::{Context, Result, ensure};
 use igra_api::EventAnswer;
 use igra_core::{DenialCode, SessionState};
-use igra_events::event_key;
+use igra_events::{command::Cancel, event_key};
 
 use crate::{
-    connect::{
-        Failures, Target,
-        admin_commands::{self, Cancel},
-    },
+    connect::{Failures, Target, admin_commands},
     members::replies::check_separate,
     payments::{
         Payer,
@@ -121,11 +118,8 @@ async fn cancel(
     progress: &Progress,
 ) -> Result<(usize, Failures)> {
     let event = event_key(payer.wallet.network, &payer.source.name, old);
-    let cancel = Cancel {
-        event,
-        reason: reason_for(&id_after(old)),
-        request: (payer.source.name.clone(), old.to_owned()),
-    };
+    let cancel =
+        Cancel::new(event, reason_for(&id_after(old)), Some((payer.source.name.clone(), old.to_owned())));
     let mut members = target.administered(&[]).await?;
     members.warn_of_others(progress, &format!("may have to cancel {old} too"));
     let (cancelled, failures) =

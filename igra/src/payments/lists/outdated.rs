@@ -8,6 +8,7 @@ use anyhow::{Context, Result, bail, ensure};
 use igra_api::{EventAnswer, EventQuery};
 use igra_config::text::{plural, visible};
 use igra_core::SessionState;
+use igra_events::command::Cancel;
 use igra_tx::EventKey;
 
 use super::{
@@ -16,7 +17,7 @@ use super::{
     results::Fate,
 };
 use crate::{
-    connect::admin_commands::{self, Cancel},
+    connect::admin_commands,
     payments::{
         consent::is_interactive,
         follow::{Likeness, is_done, read_events, summary, transaction_of},
@@ -188,10 +189,9 @@ impl Run<'_> {
             self.consent.ask_about_stops(&it.id, &Past::of(views), &self.payer.names, &progress)?;
         }
         let open = outdated.iter().zip(&views).filter(|(_, views)| !is_void(views));
-        let cancels = Vec::from_iter(open.map(|(it, _)| Cancel {
-            event: it.key,
-            reason: it.line.map_or(LEFT_REASON.to_owned(), |_| reason_for(&id_after(&it.id))),
-            request: (it.source.clone(), it.id.clone()),
+        let cancels = Vec::from_iter(open.map(|(it, _)| {
+            let reason = it.line.map_or(LEFT_REASON.to_owned(), |_| reason_for(&id_after(&it.id)));
+            Cancel::new(it.key, reason, Some((it.source.clone(), it.id.clone())))
         }));
         if !cancels.is_empty() {
             let mut members = self.target.administered(&[]).await?;

@@ -4,9 +4,10 @@
 use axum::{Json, extract::Path};
 use igra_api::{AdminRequest, ClearHalt, ErrorCode, EventAnswer, GroupAnswer, Halt, HaltAnswer};
 use igra_core::{Ignored, Input};
+use igra_events::command::{Cancel, Cancels};
 use igra_tx::EventKey;
 
-use super::authorized::Authorized;
+use super::{authorized::Authorized, body::read};
 use crate::api::{
     Api,
     error::ApiError,
@@ -52,6 +53,34 @@ pub(crate) async fn forbid(
     let (event, by) = (event_key(&key, "key")?, reason_of(&order)?);
     tracing::warn!(%event, by, "an administrator cancels a request that may be unknown here");
     cancel_or_forbid(&order.api, event, Input::Forbid { event, by }).await
+}
+
+pub(crate) async fn forbid_many(
+    Authorized { api, caller, body }: Authorized,
+) -> Result<Json<GroupAnswer>, ApiError> {
+    let cancels = read(&body, "{\"cancels\": […]}")?;
+    forbid_all(&api, caller.as_deref(), within_limit(&cancels)?).await?;
+    group_after_command(&api).await
+}
+
+pub(crate) fn within_limit(Cancels { cancels, .. }: &Cancels) -> Result<&[Cancel], ApiError> {
+    if cancels.len() > Cancels::MOST {
+        let message = format!("at most {} cancels are accepted at once", Cancels::MOST);
+        return Err(ApiError::malformed(message).with("field", "cancels"));
+    }
+    Ok(cancels)
+}
+
+/// Cancels in one write to the database. A cancel that changes nothing is not an error.
+pub(crate) async fn forbid_all(api: &Api, caller: Option<&str>, cancels: &[Cancel]) -> Result<(), ApiError> {
+    let named = |Cancel { event, reason, .. }: &Cancel| Ok((*event, with_caller(caller, reason)?));
+    let named = cancels.iter().map(named).collect::<Result<Vec<_>, ApiError>>()?;
+    let input = |(event, by): (EventKey, String)| {
+        tracing::warn!(%event, by, "a command cancels a request among others");
+        Input::Forbid { event, by }
+    };
+    api.handle.admin_commands(named.into_iter().map(input).collect()).await?;
+    refuse_if_moved(api).await
 }
 
 /// The administrator declares that the missing UTXOs of the request's transactions will never reappear.

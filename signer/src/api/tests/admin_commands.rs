@@ -95,6 +95,29 @@ async fn without_tokens_admin_commands_are_refused_if_funds_have_value() {
 }
 
 #[tokio::test]
+async fn many_requests_are_cancelled_at_once_unless_one_reason_is_invalid() {
+    let api = serve(tokens(), often()).await;
+    let keys = ["01", "02"].map(|byte| byte.repeat(32));
+    let cancel = async |reasons: [&str; 2]| {
+        let cancels = [0, 1].map(|at| json!({"event": keys[at], "reason": reasons[at]}));
+        let body = json!({"cancels": cancels}).to_string();
+        api.send(Method::POST, "/v1/cancels", Some(ADMIN), &body).await.status
+    };
+    let is_new = async |key: &str| {
+        let path = format!("/v1/events/{key}/forbid");
+        api.send(Method::POST, &path, Some(ADMIN), r#"{"reason": "alone"}"#).await.status == StatusCode::OK
+    };
+
+    assert_eq!(cancel(["wrong list", " "]).await, StatusCode::BAD_REQUEST);
+    assert!(is_new(&keys[0]).await);
+
+    for _ in 0..2 {
+        assert_eq!(cancel(["wrong list"; 2]).await, StatusCode::OK);
+    }
+    assert!(!is_new(&keys[1]).await);
+}
+
+#[tokio::test]
 async fn cancel_lost_and_paid_are_refused_for_an_unknown_request() {
     let api = serve(tokens(), often()).await;
     let reason = json!({"reason": "sent by mistake"}).to_string();

@@ -2,7 +2,7 @@
 
 use igra_config::{Approver, ApproverScheme, PolicyFile};
 use igra_devnet::{Fleet, http_client};
-use igra_events::command::{Challenge, Command, SignedCommand};
+use igra_events::command::{Cancel, Cancels, Challenge, Command, SignedCommand};
 use igra_signer::keys::{ApproverKey, test_keys::schnorr_key};
 use serde_json::{Value, json};
 
@@ -114,7 +114,25 @@ async fn a_requester_cannot_fill_one_member_with_cancels_of_invented_ids() {
         let command = Command::Cancel { event, reason: "no".to_owned(), request };
         send(&world, 0, &sign(&world, 0, key, command).await).await
     };
-    for number in 0..256 {
+    let many = async |numbers: std::ops::Range<usize>, named: &str| {
+        let one = |number| {
+            let request = (Fleet::SOURCE.to_owned(), format!("{named}-{number}"));
+            Cancel::new(
+                World::key(&format!("invented-{number}")).parse().unwrap(),
+                "no".to_owned(),
+                Some(request),
+            )
+        };
+        let command = Command::CancelMany(Cancels::new(numbers.map(one).collect()));
+        send(&world, 0, &sign(&world, 0, COLLEAGUE, command).await).await
+    };
+    assert_eq!(many(0..2, "another").await["code"], "forbidden");
+    assert_eq!(many(0..129, "invented").await["details"]["field"], "cancels");
+    for numbers in [0..128, 128..254] {
+        assert_eq!(many(numbers, "invented").await["by"], name(COLLEAGUE));
+    }
+    assert_eq!(many(254..257, "invented").await["code"], "forbidden");
+    for number in 254..256 {
         assert_eq!(cancel(COLLEAGUE, format!("invented-{number}")).await["by"], name(COLLEAGUE));
     }
 
