@@ -95,8 +95,7 @@ impl Move {
             Moving { old, new, address, yes: self.yes, timeout: *self.timeout, progress: Progress::new() };
         let before = group_view::of_those_who_answer(&mut moving.old.signers, &moving.progress).await?;
         if let Some(file) = propose::draft(&moving.old.reached, &moving.address, &before).await? {
-            self.ask_owners(&file.display().to_string());
-            return Ok(());
+            return self.ask_owners(&file);
         }
         moving.confirm(&before).await?;
         moving.give_history(&self.history).await?;
@@ -146,7 +145,8 @@ Next:
         Ok(())
     }
 
-    fn ask_owners(&self, file: &str) {
+    fn ask_owners(&self, file: &Path) -> Result<()> {
+        let (apply, file) = (crate::policy::file::apply_command(file)?, file.display().to_string());
         match self.output {
             Output::Json => println!("{}", json!({"to": self.to, "policyFile": file})),
             Output::Text => println!(
@@ -154,10 +154,11 @@ Next:
 
 Next:
 1. Each owner: igra policy sign {file} --key KEY
-2. kubectl apply -f {file}
+2. {apply}
 3. Run this command again."
             ),
         }
+        Ok(())
     }
 }
 
@@ -244,12 +245,12 @@ impl Moving {
         );
         let stops = Vec::from_iter(old.look().await.into_iter().flat_map(|view| view.state.stops));
         let views = new.look().await;
-        for view in &views {
-            let member = new.beside(view);
+        let members = Vec::from_iter(views.iter().map(|view| new.beside(view)));
+        let inform = async |member: &PodExec| {
             for file in files {
                 member.import(&["predecessor", "cancelled", "--reason", REASON, "-"], open(file)?).await?;
             }
-            history.give(&member, REASON, self.timeout, progress).await?;
+            history.give(member, REASON, self.timeout, progress).await?;
             // A guardian has signed for the old group only.
             for (event, by) in
                 BTreeMap::from_iter(stops.iter().filter_map(|it| Some((it.ruling.says.event()?, &it.by))))
@@ -262,11 +263,13 @@ impl Moving {
             }
             progress.done(format!(
                 "{} of {} has the payment history ({})",
-                view.member,
+                member.member,
                 new.name,
                 plural(history.summary.events, "payment", "payments")
             ));
-        }
+            anyhow::Ok(())
+        };
+        try_join_all(members.iter().map(inform)).await?;
         if let Some(freeze) = stops.iter().find(|stop| stop.ruling.says.event().is_none()) {
             bail!(
                 "{} has frozen {}, so the move cannot continue. Run this command again when the freeze is \

@@ -108,8 +108,8 @@ pub fn check_fits(signed: &SignedPolicy) -> Result<()> {
     Ok(())
 }
 
-/// The command that applies the GroupPolicy in a file. Only a large one is applied on the server side, because that keeps
-/// the fields that others have patched in, and the policy would then differ from its signed text.
+/// The command that applies the GroupPolicy in a file. Server-side apply keeps the fields that others have patched in, so
+/// the policy could differ from its signed text. It is used only if the policy is too large for client-side apply.
 pub fn apply_command(file: &Path) -> Result<String> {
     let is_large = apply::last_applied(&read_yaml(file)?.1["spec"])?.is_none();
     let flags = if is_large { " --server-side --force-conflicts" } else { "" };
