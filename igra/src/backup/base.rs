@@ -15,7 +15,7 @@ const ENDING: &str = ".jsonl.gz";
 /// A shorter history is saved in full, which takes less than a second.
 const FEWEST_LINES: u64 = 10_000;
 /// In seconds. A differential backup does not read its base, and a bucket's lifecycle rule may delete old files.
-const OLDEST: u64 = 24 * 3_600;
+const MAX_AGE_SECONDS: u64 = 24 * 3_600;
 
 #[derive(Clone, Serialize, Deserialize)]
 pub struct Base {
@@ -41,7 +41,7 @@ impl Base {
 
     /// Whether a backup at this time may build on it.
     pub async fn is_usable(&self, place: &BackupLocation, now: u64) -> Result<bool> {
-        let is_recent = layout::time_of(&self.name).is_some_and(|time| time.abs_diff(now) < OLDEST);
+        let is_recent = layout::time_of(&self.name).is_some_and(|time| time.abs_diff(now) < MAX_AGE_SECONDS);
         Ok(is_recent
             && copied(place).await?.first() == Some(&self.name)
             && place.list(&self.name).await?.1.iter().any(|file| file == HISTORY))

@@ -3,8 +3,9 @@
 
 use std::collections::BTreeMap;
 
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Result, bail, ensure};
 use igra_api::AcceptedToken;
+use igra_config::limits;
 use igra_core::StopView;
 use igra_group::{Digest, GroupId, TransportId};
 use igra_keys::BackupSeal;
@@ -221,8 +222,13 @@ impl Description {
 
     /// Fetches and checks the files, with the whole history.
     pub async fn fetch(self, place: &BackupLocation) -> Result<Saved> {
-        let yaml =
-            async |file| serde_yaml::from_slice(&content_of(&self.file(place, file).await?)?).context(file);
+        let yaml = async |file: &str| {
+            let content = limits::read_enough(self.file(place, file).await?.path())?;
+            let damaged =
+                |why: String| damaged(place, &self.about.name, &format!("{file} cannot be read: {why}"));
+            limits::check(&content).map_err(|error| damaged(error.to_string()))?;
+            anyhow::Ok(serde_yaml::from_slice(&content).map_err(|error| damaged(error.to_string()))?)
+        };
         let (group, policy) = (yaml(GROUP).await?, yaml(POLICY).await?);
         let base = self.base().ok_or_else(|| unreadable(place, &self.about.name))?;
         let mut history = base.fetch(place, &self.about.name).await?;

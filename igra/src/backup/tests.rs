@@ -106,6 +106,20 @@ async fn each_changed_byte_that_matters_and_each_missing_file_is_noticed() {
 }
 
 #[tokio::test]
+async fn a_description_beyond_the_limits_is_damaged() {
+    let folder = tempfile::tempdir().unwrap();
+    let name = write(folder.path(), 1, ADDRESS, saved::FULL).await;
+    let path = folder.path().join("till").join(&name).join("backup.json");
+    let whole = fs::read_to_string(&path).unwrap();
+    let nested = format!(r#"{{"backup": {}{}, "seals": {{}}}}"#, "[".repeat(100_000), "]".repeat(100_000));
+
+    for content in [" ".repeat(8 << 20) + &whole, nested] {
+        fs::write(&path, content).unwrap();
+        assert!(refusal(folder.path(), &name).await.is::<Damaged>());
+    }
+}
+
+#[tokio::test]
 async fn a_forged_a_renamed_a_foreign_and_a_later_backup_are_refused_with_their_causes() {
     let folder = tempfile::tempdir().unwrap();
     let folder = folder.path();

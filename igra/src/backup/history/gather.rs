@@ -80,7 +80,9 @@ pub async fn gather_changes(
     if writer.summary.lines() > most {
         return Ok(None);
     }
-    let (through, told, cursors) = reach_of(&readings);
+    let (through, told, new) = reach_of(&readings);
+    // A member that has not responded is asked for the same changes next time.
+    let cursors = since.clone().into_iter().chain(new).collect();
     Ok(Some(Gathered { history: writer.end_changes(through)?, told, cursors }))
 }
 

@@ -25,7 +25,7 @@ pub struct Backups<'a> {
 }
 
 /// The history that a new backup continues.
-pub enum Known {
+pub enum EarlierHistory {
     Whole(History),
     /// `base` is `None` if a new backup may not build on it.
     Changes {
@@ -37,20 +37,20 @@ pub enum Known {
 
 impl Backups<'_> {
     /// The newest backup that is undamaged.
-    pub async fn earlier(&self) -> Result<Option<(About, Known)>> {
+    pub async fn earlier(&self) -> Result<Option<(About, EarlierHistory)>> {
         self.newest(true).await
     }
 
     /// Returns the history for a new backup, with its base if that is a differential one.
     pub async fn gather(
         &self,
-        known: Option<Known>,
+        known: Option<EarlierHistory>,
         quorum: (GroupId, usize),
         signers: &mut [Signer],
     ) -> Result<(Gathered, Option<Base>)> {
         let mut histories = Vec::new();
         match known {
-            Some(Known::Changes { base, mut changes, cursors }) => {
+            Some(EarlierHistory::Changes { base, mut changes, cursors }) => {
                 if let Some(base) = base {
                     let (members, most) = ((&mut *signers, &cursors), base.most_changes());
                     let later =
@@ -59,20 +59,20 @@ impl Backups<'_> {
                         return Ok((later, Some(base)));
                     }
                 }
-                if let Some((_, Known::Whole(history))) = self.newest(false).await? {
+                if let Some((_, EarlierHistory::Whole(history))) = self.newest(false).await? {
                     histories.push(history);
                 }
                 // If their base is damaged, the changes are still worth keeping, but are no complete history.
                 changes.summary.through = None;
                 histories.push(changes);
             }
-            Some(Known::Whole(history)) => histories.push(history),
+            Some(EarlierHistory::Whole(history)) => histories.push(history),
             None => {}
         }
         Ok((history::gather(quorum, signers, &Vec::from_iter(&histories), self.progress).await?, None))
     }
 
-    async fn newest(&self, may_be_base: bool) -> Result<Option<(About, Known)>> {
+    async fn newest(&self, may_be_base: bool) -> Result<Option<(About, EarlierHistory)>> {
         for name in self.names {
             match self.read(name, may_be_base).await {
                 Ok(None) => {}
@@ -83,7 +83,7 @@ impl Backups<'_> {
         Ok(None)
     }
 
-    async fn read(&self, name: &str, may_be_base: bool) -> Result<Option<(About, Known)>> {
+    async fn read(&self, name: &str, may_be_base: bool) -> Result<Option<(About, EarlierHistory)>> {
         let Self { wallet, place, local, .. } = *self;
         let address = wallet.wallet().address().to_string();
         let members = Vec::from_iter(wallet.members().iter().map(|member| member.transport));
@@ -101,10 +101,10 @@ impl Backups<'_> {
             if base.is_some() || description.about.base.is_some() {
                 let (changes, cursors) =
                     (description.changes(place).await?, description.about.cursors.clone());
-                return Ok(Some((description.about, Known::Changes { base, changes, cursors })));
+                return Ok(Some((description.about, EarlierHistory::Changes { base, changes, cursors })));
             }
         }
         let saved = description.fetch(place).await?;
-        Ok(Some((saved.about, Known::Whole(saved.history))))
+        Ok(Some((saved.about, EarlierHistory::Whole(saved.history))))
     }
 }

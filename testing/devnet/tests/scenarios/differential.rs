@@ -6,6 +6,7 @@ use anyhow::{Result, ensure};
 use igra_devnet::{Fleet, Profile, Testbed, TestbedOptions, fresh_address};
 use igra_group::{SOMPI_PER_KAS, Sompi};
 use serde_json::{Value, json};
+use tokio::time::{sleep, timeout};
 
 const IMPORTED: usize = 12_000;
 
@@ -16,6 +17,37 @@ async fn a_differential_backup_has_what_a_full_one_has_and_survives_the_loss_of_
     options.final_depth = Some(1_000);
 
     Testbed::run(&options, pending(), play).await.unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes a minute; cargo xtask test --only long-tests"]
+async fn a_group_is_backed_up_after_a_policy_with_60_000_recipients() {
+    let work = async |testbed: &mut Testbed| {
+        let (fleet, allow) = (&testbed.fleet, Vec::from_iter((0..60_000).map(|_| fresh_address())));
+        let mut entries = Vec::new();
+        for allow in [&allow[..], &allow[1..], &allow[..1]] {
+            let hash = async || anyhow::Ok(fleet.signers[0].api.group().await?.body["policyDigest"].clone());
+            let before = hash().await?;
+            fleet.change_policy(|it| {
+                it.destinations = serde_json::from_value(json!({"allow": allow})).unwrap()
+            })?;
+            while hash().await? == before {
+                sleep(Duration::from_secs(1)).await;
+            }
+        }
+
+        back_up(fleet, "saved").await?;
+
+        let url = format!("--url=alpha={}", fleet.signers[0].api.url());
+        entries.extend(
+            igra(fleet, &format!("show audit --output json --access . {url}")).await?.lines().map(str::len),
+        );
+        ensure!(entries.iter().max() > Some(&(8 << 20)), "{entries:?}");
+        Ok(())
+    };
+    let options = TestbedOptions::new(Profile::Production, Sompi(1_000 * SOMPI_PER_KAS));
+
+    timeout(Duration::from_secs(600), Testbed::run(&options, pending(), work)).await.unwrap().unwrap();
 }
 
 async fn play(testbed: &mut Testbed) -> Result<()> {
