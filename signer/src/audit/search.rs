@@ -12,7 +12,7 @@ use crate::store::{StoreError, StoreReader};
 
 const MAX_FOUND: usize = 500;
 /// The most entries that are read for one page. So a page may be empty although more follow.
-const MAX_READ: usize = 5_000;
+const MAX_READ: usize = 50_000;
 /// A page ends when its entries have this size. An entry with a policy can be large.
 const MAX_FOUND_BYTES: usize = 512 * 1024;
 

@@ -310,7 +310,7 @@ fn a_journal_without_entries_makes_no_lines() {
 #[tokio::test]
 async fn the_pages_of_a_search_have_each_wanted_entry_once() {
     let folder = tempfile::tempdir().unwrap();
-    let store = store(folder.path(), 6_000).await.reader();
+    let store = store(folder.path(), 51_000).await.reader();
     let all_pages = |event, since: Option<u64>| {
         let (mut places, mut next) = (Vec::new(), Some(0));
         while let Some(after) = next {
@@ -323,13 +323,13 @@ async fn the_pages_of_a_search_have_each_wanted_entry_once() {
         places
     };
 
-    assert_eq!(all_pages(None, None), Vec::from_iter(1..=6_000));
-    for since in [0, 1, 2, 4_096, 4_097, 6_000, 6_001] {
-        assert_eq!(all_pages(None, Some(since)), Vec::from_iter(since.max(1)..=6_000));
+    assert_eq!(all_pages(None, None), Vec::from_iter(1..=51_000));
+    for since in [0, 1, 2, 4_096, 4_097, 51_000, 51_001] {
+        assert_eq!(all_pages(None, Some(since)), Vec::from_iter(since.max(1)..=51_000));
     }
     assert_eq!(
         all_pages(Some(EventKey::from_bytes([7; 32])), None),
-        Vec::from_iter((7..=6_000).step_by(256))
+        Vec::from_iter((7..=51_000).step_by(256))
     );
 }
 

@@ -240,7 +240,8 @@ async fn declare_complete(
 }
 
 async fn export(signer: &mut SignerClient, may_lack: bool, out: &mut impl Write) -> anyhow::Result<()> {
-    let mut page = signer.call(routes::HISTORY, &HistoryQuery::new(None, None, true)).await?;
+    const LIMIT: Option<usize> = Some(HistoryQuery::LARGEST_PAGE);
+    let mut page = signer.call(routes::HISTORY, &HistoryQuery::new(None, LIMIT, true)).await?;
     // Later pages may miss requests that finish meanwhile, so the first page determines how far the history reaches.
     let through = page.through;
     if through.is_none() && !may_lack {
@@ -260,7 +261,7 @@ async fn export(signer: &mut SignerClient, may_lack: bool, out: &mut impl Write)
         page.events.into_iter().try_for_each(|event| write_line(out, &Line::Event(event)))?;
         page.closed.into_iter().try_for_each(|event| write_line(out, &Line::Closed(event)))?;
         let Some(next) = page.next else { break };
-        page = signer.call(routes::HISTORY, &HistoryQuery::new(Some(next.to_string()), None, true)).await?;
+        page = signer.call(routes::HISTORY, &HistoryQuery::new(Some(next.to_string()), LIMIT, true)).await?;
     }
     write_line(out, &Line::Last { through, events, closed })?;
     eprintln!("{events} finished requests, {}; {closed} cancelled, expired or denied", reach(through));
