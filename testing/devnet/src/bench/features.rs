@@ -23,7 +23,7 @@ const SHORT_HISTORY: u64 = 1_000;
 #[derive(Clone, Debug, clap::Args)]
 pub struct FeaturesPlan {
     /// The number of final payments in the long history.
-    #[arg(long, default_value_t = 1_000_000, value_parser = value_parser!(u64).range(SHORT_HISTORY..))]
+    #[arg(long = "payments", default_value_t = 1_000_000, value_parser = value_parser!(u64).range(SHORT_HISTORY..))]
     pub history: u64,
     /// The usual number of lines in a list, and of requests that a package sends at once.
     #[arg(long, default_value_t = 1_000, value_parser = value_parser!(u32).range(2..=10_000))]

@@ -1,6 +1,7 @@
 //! The folder of a group's users: their credentials, their packages, and the commands that are timed there.
 
 use std::{
+    cmp::min_by,
     fs::{self, File},
     path::{Path, PathBuf},
     process::Stdio,
@@ -30,6 +31,8 @@ use crate::{
 /// The packages sign with the key of this connection file, whose secret is the byte 7, repeated.
 const EXAMPLE: &str = include_str!("../../../../../docs/examples/connection.json");
 const LONGEST: Duration = Duration::from_secs(3_600);
+/// After this pause, a client has its whole burst again.
+const RATE_LIMIT_RECOVERS: Duration = Duration::from_secs(2);
 const LOG: &str = "step.log";
 
 pub(super) struct Site<'a> {
@@ -130,22 +133,24 @@ impl<'a> Site<'a> {
 
     /// Adds the row of a command.
     pub(super) async fn time(&mut self, name: &str, floor: Option<&'static str>, command: &str) {
+        sleep(RATE_LIMIT_RECOVERS).await;
         let cost = self.run(&format!("exec {command}")).await;
         self.add(name, floor, cost);
     }
 
-    /// The same with the median of five runs, for a short command that changes nothing.
+    /// The same with the fastest of three runs, for a short command that changes nothing.
     pub(super) async fn time_often(&mut self, name: &str, command: &str) {
-        let median = async {
-            let mut costs = Vec::new();
+        sleep(RATE_LIMIT_RECOVERS).await;
+        let fastest = async {
+            let command = format!("exec {command}");
+            let mut best = self.run(&command).await?;
             // A slow command varies little.
-            while costs.len() < 5 && costs.iter().all(|it: &Cost| it.seconds < 10.0) {
-                costs.push(self.run(&format!("exec {command}")).await?);
+            for _ in 0..if best.seconds < 2.0 { 2 } else { 0 } {
+                best = min_by(best, self.run(&command).await?, |a, b| a.seconds.total_cmp(&b.seconds));
             }
-            costs.sort_by(|a, b| a.seconds.total_cmp(&b.seconds));
-            Ok(costs[costs.len() / 2])
+            Ok(best)
         };
-        let cost = median.await;
+        let cost = fastest.await;
         self.add(name, None, cost);
     }
 

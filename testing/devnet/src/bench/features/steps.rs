@@ -8,8 +8,11 @@ use std::{
 
 use anyhow::{Context, ensure};
 use clap::ValueEnum;
+use igra_api::rpc;
 use igra_config::PolicyFile;
-use igra_events::event_key;
+use igra_events::{event_key, limits::MAX_SUBMISSIONS};
+use igra_group::{SOMPI_PER_KAS, Sompi};
+use serde_json::json;
 use tokio::{
     io::{AsyncBufReadExt, BufReader},
     task::spawn_blocking,
@@ -22,9 +25,11 @@ use crate::{Fleet, bench::history, rewards, up::fresh_address};
 const PAY: &str = "igra pay --policy alpha/policy.yaml --access . $URLS --yes";
 const SECOND_PERSON: &str = "--config alpha/config.yaml --access bo $URLS --yes";
 const BACKUP: &str = "igra backup --config alpha/config.yaml --access . --member-cert tls.crt $URLS";
+const CURL: &str = r#"curl -sS --fail --cacert tls.crt --header "Authorization: Bearer $(cat api.token)""#;
 const PACKAGES: [(&str, &str); 2] = [("Python", "python3 client.py"), ("TypeScript", "node client.mts")];
 
 const LIST: &str = "pay a list until it is settled: igra";
+const SENDING: &str = "send a list that is held: igra";
 const IDLE: &str = "the signers' processor time while idle";
 const DIRECT: &str = "write the rows of a recovery directly";
 
@@ -42,6 +47,7 @@ pub enum Part {
 pub(super) async fn measure(site: &mut Site<'_>, size: u32, only: &[Part]) -> anyhow::Result<()> {
     site.run("date --utc +%FT%TZ > began").await?;
     pay_until_final(site, "first", size).await?;
+    until_quiet(&site.testbed.fleet).await;
     for part in Part::value_variants().iter().filter(|part| only.is_empty() || only.contains(part)) {
         match part {
             Part::Queries => queries(site, size).await?,
@@ -70,8 +76,7 @@ async fn queries(site: &mut Site<'_>, size: u32) -> anyhow::Result<()> {
     for (feature, route) in
         [("status", "group"), ("a payment", &payment), ("balance", "wallet"), ("feed", "feed")]
     {
-        let curl = r#"curl -sS --fail --cacert tls.crt --header "Authorization: Bearer $(cat api.token)""#;
-        site.time_often(&format!("{feature}: HTTP"), &format!("{curl} $API/v1/{route}")).await;
+        site.time_often(&format!("{feature}: HTTP"), &format!("{CURL} $API/v1/{route}")).await;
     }
     for (package, program) in PACKAGES {
         for (feature, call) in [("a payment", "payment first-1"), ("balance", "balance")] {
@@ -93,7 +98,7 @@ async fn policies(site: &mut Site<'_>, size: u32) -> anyhow::Result<()> {
     let file = site.path("alpha/policy.yaml");
     let mut policy = PolicyFile::parse(&file, &fs::read(&file)?)?;
     let allow = Vec::from_iter(list.lines().skip(1).filter_map(|line| line.split(',').nth(1)));
-    policy.destinations = serde_json::from_value(serde_json::json!({"allow": allow}))?;
+    policy.destinations = serde_json::from_value(json!({"allow": allow}))?;
     fs::write(site.path("allowing.yaml"), policy.to_yaml())?;
     let sign = "igra policy sign allowing.yaml --old signed-policy.yaml --key anna/keys/signing.key --yes";
     site.time("sign a policy with many recipients: igra", None, &format!("{sign} --out next.yaml")).await;
@@ -142,24 +147,36 @@ async fn held(site: &mut Site<'_>, size: u32) -> anyhow::Result<()> {
     let idle = idle_time(&site.testbed.fleet).await;
     site.add(IDLE, None, Ok(idle));
     let send = |name: &str| format!("{PAY} --file {name}.csv --timeout 0s");
-    for name in ["approved", "vetoed", "cancelled"] {
-        site.write_list(name, size, 21)?;
+    // A guardian can veto only 256 requests.
+    for (name, lines) in [("approved", size), ("vetoed", (size / 40).clamp(1, 250)), ("cancelled", size)] {
+        site.write_list(name, lines, 21)?;
     }
-    site.time("send a list that is held: igra", None, &send("approved")).await;
+    site.time(SENDING, None, &send("approved")).await;
     let busy = idle_time(&site.testbed.fleet).await;
     site.add("the same processor time with that list", Some(IDLE), Ok(busy));
     site.time_often("show that list: igra", "igra show held --config alpha/config.yaml --access bo $URLS")
         .await;
-    let sending = Some("send a list that is held: igra");
+    let sending = Some(SENDING);
     site.time("approve a list: igra", sending, &format!("igra approve --file approved.csv {SECOND_PERSON}"))
         .await;
     site.run(&send("vetoed")).await?;
     let veto = format!("igra veto --file vetoed.csv --reason test {SECOND_PERSON}");
-    site.time("veto a list: igra", sending, &veto).await;
+    site.time("veto a list of a fortieth of that size: igra", None, &veto).await;
     site.run(&send("cancelled")).await?;
     let cancel = "igra cancel --file cancelled.csv --reason test --access . $URLS --yes";
     site.time("cancel a list: igra", sending, cancel).await;
     Ok(())
+}
+
+/// After their start, the signers work through a synthetic history, which would slow down the first commands.
+async fn until_quiet(fleet: &Fleet) {
+    for _ in 0..100 {
+        let before = fleet.cpu_time();
+        sleep(Duration::from_secs(3)).await;
+        if fleet.cpu_time().saturating_sub(before) < Duration::from_millis(450) {
+            return;
+        }
+    }
 }
 
 async fn idle_time(fleet: &Fleet) -> Cost {
@@ -177,11 +194,35 @@ async fn payments(site: &mut Site<'_>, size: u32) -> anyhow::Result<()> {
         let name = format!("pay its lines at once until they are settled: {package}");
         site.time(&name, Some(LIST), &format!("{program} pay {package}.csv")).await;
     }
+    send_batches(site, size).await
+}
+
+/// Sends signed requests to one member in full JSON-RPC batches, and waits whenever the rate limit says so.
+async fn send_batches(site: &mut Site<'_>, size: u32) -> anyhow::Result<()> {
+    let call = |id: u32| {
+        let request =
+            site.testbed.fleet.request(&format!("http-{id}"), &fresh_address(), Sompi(SOMPI_PER_KAS));
+        json!({"jsonrpc": "2.0", "id": id, "method": rpc::SUBMIT.name, "params": request})
+    };
+    let (calls, mut transfers) = (Vec::from_iter((0..size).map(call)), Vec::new());
+    for (number, batch) in calls.chunks(MAX_SUBMISSIONS).enumerate() {
+        fs::write(site.path(&format!("batch-{number}.json")), json!(batch).to_string())?;
+        transfers.push(format!("--retry 9 --json @batch-{number}.json $API/rpc"));
+    }
+    let next = CURL.replace("curl", " --next");
+    let send = format!("exec {CURL} {} > receipts.json", transfers.join(&format!("{next} ")));
+    let cost = site.run(&send).await.and_then(|cost| {
+        let accepted = fs::read_to_string(site.path("receipts.json"))?.matches("\"result\"").count();
+        ensure!(accepted == calls.len(), "{accepted} of {size} requests were accepted");
+        Ok(cost)
+    });
+    site.add("send a list in batches: HTTP", Some(SENDING), cost);
     Ok(())
 }
 
 async fn recovery(site: &mut Site<'_>) -> anyhow::Result<()> {
-    site.run(&format!("{BACKUP} --to last; gunzip --stdout last/*/*/history.jsonl.gz > paid.jsonl")).await?;
+    let export = "igra-signer successor history --config alpha/config.yaml --incomplete > paid.jsonl";
+    site.time("export a member's history: igra-signer", None, export).await;
     let fleet = &mut site.testbed.fleet;
     for signer in &mut fleet.signers {
         signer.kill().await?;
