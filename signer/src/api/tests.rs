@@ -373,6 +373,27 @@ async fn events_come_in_pages_that_miss_none() {
 }
 
 #[tokio::test]
+async fn a_search_has_the_payments_to_its_recipients_and_refuses_too_many_or_invalid_ones() {
+    let api = open().await;
+    let paid = |byte: u8| {
+        let (key, recipient) = (hex::encode([byte; 32]), address(Network::Simnet, 3 + byte % 2));
+        json!({"event": key, "transaction": key, "kind": "pay", "daaScore": 1, "recipient": recipient, "amountSompi": "5"})
+    };
+    let post = async |path: &str, body: Value| api.send(Method::POST, path, None, &body.to_string()).await;
+    let history = json!({"events": Vec::from_iter((1..=6).map(paid)), "closed": [], "reason": "test"});
+    assert_eq!(post("/v1/predecessor/history", history).await.status, StatusCode::OK);
+
+    let page = post("/v1/search", json!({"recipients": [address(Network::Simnet, 3)]})).await.json();
+
+    let found = Vec::from_iter(page["events"].as_array().unwrap().iter().map(|it| it["event"].clone()));
+    assert!([2, 4, 6].iter().all(|byte| found.contains(&paid(*byte)["event"])), "{page}");
+    for recipients in [vec![address(Network::Simnet, 3); 3_001], vec!["kaspasim:no".to_owned()]] {
+        let refusal = post("/v1/search", json!({"recipients": recipients})).await.json();
+        assert_eq!(refused(&refusal).1.as_deref(), Some("recipients"));
+    }
+}
+
+#[tokio::test]
 async fn the_history_comes_in_pages_and_another_member_takes_them() {
     let (from, to) = (serve(tokens(), often()).await, serve(tokens(), often()).await);
     let ask = async |api: &Served, method, path: &str, body: Value| {

@@ -33,8 +33,7 @@ impl Store {
     }
 
     /// Opens the database in this directory for reading, even while a signer runs on it. Changes no file. Blocks until
-    /// RocksDB has replayed the log, and for up to 30 seconds while the signer replaces its tables. Raises the
-    /// process's soft limit of open files, because all tables stay open.
+    /// RocksDB has replayed the log, and for up to 30 seconds while the signer replaces its tables.
     ///
     /// # Errors
     /// The database is missing or damaged, a newer version wrote it, or the signer kept replacing tables.

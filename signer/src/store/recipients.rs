@@ -15,7 +15,7 @@ use super::{Store, StoreError, on_blocking_thread};
 pub(super) const FAMILY: &str = "recipients";
 
 /// These two keys are in the default column family. The first has a copy of the last epoch row.
-const KEPT_IN: &[u8] = b"recipients kept in";
+const INDEXED_EPOCH: &[u8] = b"recipients kept in";
 /// The first tombstone that may be missing from the index. It exists only while the index is incomplete.
 const MISSING_FROM: &[u8] = b"recipients missing from";
 const FILLED_AT_ONCE: usize = 10_000;
@@ -73,7 +73,7 @@ impl Store {
     /// Marks the index as incomplete unless the last run maintained it.
     pub(super) fn check_recipients(&self) -> Result<(), StoreError> {
         let epoch = self.db.get_cf(self.family(Family::Meta), Row::EPOCH_KEY).map_err(StoreError::Read)?;
-        if self.db.get(KEPT_IN).map_err(StoreError::Read)? == epoch {
+        if self.db.get(INDEXED_EPOCH).map_err(StoreError::Read)? == epoch {
             return Ok(());
         }
         self.db.put(MISSING_FROM, []).map_err(StoreError::Write)
@@ -82,7 +82,7 @@ impl Store {
     /// Adds what a row changes in the index to the row's batch.
     pub(super) fn index_recipient(&self, batch: &mut WriteBatch, family: Family, key: &[u8], value: &[u8]) {
         if family == Family::Meta && key == Row::EPOCH_KEY {
-            batch.put(KEPT_IN, value);
+            batch.put(INDEXED_EPOCH, value);
         } else if family == Family::Tombstone
             && let Some(StoredEnd { is_payment: true, payment, .. }) = StoredEnd::read(value)
         {

@@ -36,6 +36,7 @@ async fn a_time_in_another_unit_is_refused_and_so_is_a_future_time_beside_a_curs
     }
     let (_, body) = served.get(&format!("/v1/feed?until={}", now * 1_000)).await;
     assert_eq!(refused(&body).1.as_deref(), Some("until"));
+    assert!(body["message"].as_str().unwrap().contains("not milliseconds"), "{body}");
     assert_eq!(served.get(&format!("/v1/feed?until={}", now + 86_400)).await.0, StatusCode::OK);
 }
 

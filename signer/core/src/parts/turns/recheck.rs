@@ -20,8 +20,8 @@ pub(crate) const FEW: usize = 8;
 /// The most events that one tick rechecks for a full pass, if more than `FEW` wait.
 const PASS_SLICE: usize = 16;
 
-/// So many routine passes cover all held events, which takes about 40 seconds.
-const SAMPLES: usize = 128;
+/// The number of routine passes that cover all held events, in about 40 seconds.
+const PASSES_PER_CYCLE: usize = 128;
 /// The end of a hold that does not end by the clock.
 pub(super) const OPEN_ENDED: UnixSeconds = UnixSeconds(u64::MAX);
 
@@ -86,7 +86,7 @@ impl ToRecheck {
         if self.held.len() <= PASS_SLICE {
             return self.all();
         }
-        let size = PASS_SLICE.max(self.held.len() / SAMPLES);
+        let size = PASS_SLICE.max(self.held.len() / PASSES_PER_CYCLE);
         let mut sample = Vec::from_iter(self.held.keys_from(self.next_sample).take(size + 1));
         self.next_sample = sample.get(size).copied().unwrap_or(FIRST_EVENT);
         sample.extend(self.held.at_most(now));
