@@ -159,12 +159,13 @@ async fn held(site: &mut Site<'_>, size: u32) -> anyhow::Result<()> {
     let sending = Some(SENDING);
     site.time("approve a list: igra", sending, &format!("igra approve --file approved.csv {SECOND_PERSON}"))
         .await;
-    site.run(&send("vetoed")).await?;
-    let veto = format!("igra veto --file vetoed.csv --reason test {SECOND_PERSON}");
-    site.time("veto a list of a fortieth of that size: igra", None, &veto).await;
     site.run(&send("cancelled")).await?;
     let cancel = "igra cancel --file cancelled.csv --reason test --access . $URLS --yes";
     site.time("cancel a list: igra", sending, cancel).await;
+    // Vetoed requests stay open, so a list of the largest size would not fit after them.
+    site.run(&send("vetoed")).await?;
+    let veto = format!("igra veto --file vetoed.csv --reason test {SECOND_PERSON}");
+    site.time("veto a list of a fortieth of that size: igra", None, &veto).await;
     Ok(())
 }
 
