@@ -2,7 +2,9 @@
 
 import dataclasses
 import os
+import time
 from collections.abc import Callable, Collection, Iterator, Sequence
+from threading import get_ident
 from typing import Any
 
 from . import _provisional, _signing
@@ -37,6 +39,8 @@ from ._signing import Approver
 from ._stops import ASK_FIRST, check_stops, describe, objections, reported_stops
 
 _POLL_INTERVAL = 1.0
+# Each waiting thread lengthens the pause of all by this many seconds. Thousands would otherwise starve each other.
+_PAUSE_PER_WAITER = 0.002
 
 
 class Client:
@@ -83,6 +87,7 @@ class Client:
         self._approvers = tuple(approvers)
         self._names = [key.name for key in self._approvers]
         self._timeout = timeout
+        self._waiters: set[int] = set()
 
     @classmethod
     def from_file(cls, path: str | os.PathLike[str], **options: Any) -> Client:
@@ -253,6 +258,13 @@ class Client:
         return _signing.event_key(self.group.network, self._required_source(), id)
 
     def _wait(self, id: str, timeout: float, is_done: Callable[[Payment], bool]) -> Payment:
+        self._waiters.add(get_ident())
+        try:
+            return self._poll(id, timeout, is_done)
+        finally:
+            self._waiters.discard(get_ident())
+
+    def _poll(self, id: str, timeout: float, is_done: Callable[[Payment], bool]) -> Payment:
         call, deadline = dataclasses.replace(self._lookup(id), batching=LOOKUPS), Deadline(timeout)
         why, code = "no member that responded has the request", None
         for _ in deadline.rounds(_POLL_INTERVAL):
@@ -266,6 +278,7 @@ class Client:
             if payment:
                 why, code = payment.explanation or f"its state is {payment.state}", payment.reason
             self._members.rotate()
+            time.sleep(max(0, min(len(self._waiters) * _PAUSE_PER_WAITER, deadline.remaining / 2)))
         raise OutcomeUnknown(f"the outcome of {id} is not known yet: {why.rstrip('.')}. {SAME_ID}", code)
 
     def _current(self, call: Call[Payment], deadline: Deadline) -> Payment | None:
